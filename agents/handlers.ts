@@ -6,11 +6,11 @@ import { type AgentHandler, firstMatch, type HandlerSelector, toAgentHandler } f
 import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
 import { mayReadCode } from '#roles/policy/allowed-tools.ts';
 import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { ClusterReader } from '#roles/ports/node-tools.ts';
 import { LentTexts } from '#roles/replica/queries/lent-texts.ts';
 import { type Redact, redactJson } from '#roles/text/secrets/redact.ts';
 import { selectProposal, selectRepositoryTask } from './automate/proposals/handler.ts';
+import type { SealedForge } from './context/gate/forge-methods.ts';
 import type { AgentParts } from './context/task/agent-parts.ts';
 import { SharedReads } from './context/task/shared-reads.ts';
 import { selectFailedRun } from './develop/ci/handler.ts';
@@ -40,7 +40,7 @@ import { withChatOutput } from './runtime/outputs/chat.ts';
 /** What the handlers of all agents need together. */
 export interface HandlerParts extends AllAgentParts {
   /** The demo repository, which is read from its own forge. */
-  readonly sample?: { readonly repository: string; readonly forge: Forge };
+  readonly sample?: { readonly repository: string; readonly forge: SealedForge };
   /** Only in the demo: the cluster of the alerts that name that repository. */
   readonly loadSampleCluster?: () => Promise<ClusterReader>;
 }

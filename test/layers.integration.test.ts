@@ -3,7 +3,6 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { describeBreach, findBreaches } from '../scripts/check/layers/find-breaches.ts';
-import { findUngatedReads } from '../scripts/check/layers/gate.ts';
 import { findIdioms } from '../scripts/check/layers/idioms.ts';
 import { readSource, type SourceFile } from '../scripts/check/layers/read-source.ts';
 import { LAYER_RULES } from '../scripts/check/layers/rules.ts';
@@ -51,20 +50,27 @@ test('layers / idioms / no file has a construct or a word that has a replacement
   );
 });
 
-test('layers / gate / no file reads a repository past the gate (T17)', () => {
-  assert.deepEqual(
-    listSources().flatMap((path) => findUngatedReads(path, read(path))),
-    [],
-  );
+test('layers / gate / a new file can import no way past the gate (T17)', () => {
+  const check = (code: string) =>
+    findBreaches([readSource('agents/review/new.ts', code)], LAYER_RULES).map(({ kind, what }) => `${kind} ${what}`);
+  const gate = "'../context/gate/gate-forge.ts'";
+  for (const code of [
+    `import { bypassGate as open } from ${gate};`,
+    `import * as gate from ${gate};`,
+    `export { bypassGate } from ${gate};`,
+    `export * from ${gate};`,
+    `await import(${gate});`,
+  ])
+    assert.deepEqual(check(code), ['restricted bypassGate'], code);
+  assert.deepEqual(check("import type { Forge, Listing } from '#roles/ports/forge/forge.ts';"), ['restricted Forge']);
+  assert.deepEqual(check(`import { gateForge } from ${gate};`), []);
 });
 
-test('layers / gate / a new way to read a repository is reported (T17)', () => {
-  const count = (file: string, code: string) => findUngatedReads(file, code).length;
-  for (const code of ['forge.file(at)', 'git?.readFiles(at)', 'forge.checkOutput?.(at)', 'createFileReader(parts)'])
-    assert.equal(count('agents/summarise/prompt.ts', code), 1, code);
-  const listed = 'agents/services/request.ts';
-  assert.equal(count(listed, 'toolContext.forge.file(at)'), 0);
-  for (const code of ['step.parts.forge?.file(at)', 'bypassGate(forge)']) assert.equal(count(listed, code), 1, code);
+test('layers / gate / every restricted name is an export, and every file that may import one exists', () => {
+  for (const { file, names, importers } of LAYER_RULES.restricted) {
+    for (const name of names) assert.match(read(file), new RegExp(`^export \\w+ ${name}\\b`, 'm'));
+    for (const path of importers) assert.ok(existsSync(join(root, path)), path);
+  }
 });
 
 test('layers / folders / none has more than 45 files: split it by topic', () => {

@@ -13,7 +13,8 @@ import { shutdownError } from '#roles/policy/failure.ts';
 import { issueTextHash } from '#roles/policy/text-hash.ts';
 import { chooseIssueRepository } from '#roles/policy/thread-commands.ts';
 import type { EffectService } from '#roles/ports/effects.ts';
-import type { Forge, ForgeIssue } from '#roles/ports/forge/forge.ts';
+import type { ForgeIssue } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../context/gate/forge-methods.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { READY_LABEL } from '../develop/tables/development-rule.ts';
 import { nameNextIssue } from '../repository/issues/chain.ts';
@@ -42,7 +43,7 @@ interface IssueScope {
   readonly step: StepContext;
   readonly assignment: NonNullable<TaskContext['assignment']>;
   readonly effects: EffectService;
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly signal: AbortSignal;
 }
 

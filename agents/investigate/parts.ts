@@ -1,4 +1,4 @@
-import type { Platforms } from '#roles/ports/forge/platform.ts';
+import type { ForgeAddresses } from '#roles/ports/forge/platform.ts';
 import type { FoundLeads } from '../cluster/leads/find.ts';
 import type { AgentParts } from '../context/task/agent-parts.ts';
 import type { CodeSources } from './code/sources.ts';
@@ -10,7 +10,7 @@ export interface InvestigatorParts extends AgentParts {
   /** The leads that a person has just seen. Absent: the investigation reads them. */
   readonly foundLeads?: FoundLeads;
   /** Absent: no runbook is read. */
-  readonly parseFileUrl?: Platforms['parseFileUrl'];
+  readonly parseFileUrl?: ForgeAddresses['parseFileUrl'];
 }
 
 /** Where alerts fire, which repositories hold their runbooks, and which get an issue for one. */

@@ -3,13 +3,13 @@ import { errorMessage } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import type { PromptDocument, TaskContext } from '#roles/general/workflow/workflow.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { FileLink } from '#roles/ports/forge/platform.ts';
 import { findAnchorLine, findTitleLine, splitAtLine } from '#roles/text/markdown/anchors.ts';
 import { cleanMarkdown, cleanPlain, presentMarkdown } from '#roles/text/markdown/untrusted.ts';
 import { matchesRepository } from '#roles/text/patterns/glob.ts';
 import { isPathReadable } from '#roles/text/patterns/selection.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../context/gate/forge-methods.ts';
 import { gateForge } from '../context/gate/gate-forge.ts';
 import { followLinks } from '../context/settings/follow-links.ts';
 import { loadSettingsWithProblems, requireReviewedPaths } from '../context/settings/repository-settings.ts';
@@ -84,7 +84,7 @@ export function toRunbookDocument(runbook: Runbook): PromptDocument {
 /** @throws MeshError of the forge, `exclusions-unknown` */
 async function fetchRunbook(
   link: FileLink,
-  { forge, reviewDefaults }: { readonly forge: Forge; readonly reviewDefaults: ReviewDefaults },
+  { forge, reviewDefaults }: { readonly forge: SealedForge; readonly reviewDefaults: ReviewDefaults },
   signal: AbortSignal,
 ): Promise<RunbookFile> {
   const { repository } = link;
@@ -113,7 +113,7 @@ async function fetchRunbook(
 /** Only the forge knows where a branch with slashes ends. A guess could select another file of the same name. */
 async function findPathAfterBranch(
   { repository, refAndPath }: FileLink,
-  forge: Forge,
+  forge: SealedForge,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const segments = refAndPath.split('/');

@@ -12,7 +12,6 @@ import { canUseCommand } from '#roles/policy/commands.ts';
 import { hasForgeAccess } from '#roles/policy/forge-access.ts';
 import { rendezvousOrder } from '#roles/policy/rendezvous.ts';
 import { findUnconfirmedAuthor, UNKNOWN_ACCOUNT } from '#roles/policy/trust.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
@@ -20,6 +19,7 @@ import type { Tables } from '#roles/ports/store/tables.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { buildPermissionRecord, getLookupPayload, type LookupPurpose } from '#roles/replica/queries/permissions.ts';
 import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
+import type { SealedForge } from '../context/gate/forge-methods.ts';
 import { listOverrideCommands } from '../review/overrides/override.ts';
 import { findPersonsStatement, needsPermissionLookup } from './needed-lookups.ts';
 import { buildRefusalRecord } from './override-lookups.ts';
@@ -31,7 +31,7 @@ export interface PermissionsOptions {
 }
 
 export interface PermissionsParts {
-  readonly forge: Pick<Forge, 'permission'>;
+  readonly forge: Pick<SealedForge, 'permission'>;
   /** Returns undefined for a comment of this node's own account. @throws MeshError with a category */
   readonly readOverrideFacts: (event: MeshEvent, signal: AbortSignal) => Promise<OverrideFacts | undefined>;
   /** Whether the lookups that a node records count (T2). */

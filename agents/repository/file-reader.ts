@@ -1,3 +1,4 @@
+import type { FileReads } from '../context/gate/forge-methods.ts';
 import type { ToolContext } from '../context/task/tool-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
 
@@ -9,7 +10,7 @@ export function createFileReader({
   forge,
   repository,
   signal,
-}: Pick<ToolContext, 'forge' | 'repository' | 'signal'>): ReadFile {
+}: Pick<ToolContext, 'repository' | 'signal'> & { readonly forge?: Pick<FileReads, 'file'> }): ReadFile {
   const texts = new Map<string, Promise<string | undefined>>();
   return ({ path, ref }) =>
     texts.getOrInsertComputed(`${ref} ${path}`, async () => {

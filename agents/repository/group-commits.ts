@@ -1,6 +1,7 @@
 import type { CodeChange } from '#protocols/work/code-read.ts';
 import type { CommitDifference, LinkedCommit } from '#roles/ports/code/own-commits.ts';
-import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../context/gate/forge-methods.ts';
 
 /** A commit at which a change may end. */
 export interface Candidate extends LinkedCommit {
@@ -13,7 +14,7 @@ export type Change = Omit<CodeChange, 'paths'>;
 
 interface Source {
   readonly repository: string;
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly signal: AbortSignal;
 }
 

@@ -1,7 +1,9 @@
 import { plural } from '#lib/plural.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { FileTree } from '#roles/ports/code/workspace.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../context/gate/forge-methods.ts';
+import { bypassGate } from '../context/gate/gate-forge.ts';
+import { listAllPaths } from '../context/gate/list-paths.ts';
 import type { ReviewSettingsSource } from '../context/settings/repository-settings.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
 import { loadExclusions } from '../repository/testing/hidden-files.ts';
@@ -38,15 +40,15 @@ export async function requireNothingHidden(source: ReviewSettingsSource, branche
 
 async function listTree(
   at: { readonly repository: string; readonly ref: string },
-  forge: Forge,
+  forge: SealedForge,
   signal: AbortSignal,
 ): Promise<FileTree | undefined> {
-  const listing = await unlessRefused(forge.paths(at, signal), signal);
+  const listing = await unlessRefused(listAllPaths(at, forge, signal), signal);
   if (listing?.cut !== false) return undefined;
   const read = async (paths: readonly string[]) => {
     const texts = new Map<string, string>();
     for (const path of paths.slice(0, MAX_MARK_READS)) {
-      const file = await unlessRefused(forge.file({ ...at, path }, signal), signal);
+      const file = await unlessRefused(bypassGate(forge).file({ ...at, path }, signal), signal);
       if (file !== undefined) texts.set(path, file.text);
     }
     return texts;

@@ -1,24 +1,24 @@
+import type { FileReads, SealedForge } from '#agents/context/gate/forge-methods.ts';
+import { gateForge } from '#agents/context/gate/gate-forge.ts';
 import { BoundedMap } from '#lib/bounded-map.ts';
 import { runWithTimeout } from '#lib/timeout.ts';
 import type { SubjectFinding } from '#protocols/api/results.ts';
 import { errorMessage } from '#protocols/errors.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { quoteLines } from '#roles/text/diff/quote-lines.ts';
-import { maskKeys } from '#roles/text/secrets/mask-keys.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 
 export interface CodeQuotesParts {
   /** Absent if this node has no credentials. */
-  readonly forge: Pick<Forge, 'file'> | undefined;
+  readonly forge: SealedForge | undefined;
   /** The demo repository, which is read from its own forge. */
-  readonly sample?: { readonly repository: string; readonly forge: Pick<Forge, 'file'> };
+  readonly sample?: { readonly repository: string; readonly forge: SealedForge };
   readonly runtime: Pick<Runtime, 'after'>;
   readonly redact: Redact;
 }
 
 type Quote = Pick<SubjectFinding, 'code' | 'codeProblem'>;
-type FileRef = Parameters<Forge['file']>[0];
+type FileRef = Parameters<FileReads['file']>[0];
 
 const MAX_QUOTED_FINDINGS = 20;
 const MAX_CACHED_QUOTES = 1_000;
@@ -65,8 +65,10 @@ export class CodeQuotes {
     // A model wrote the path, and it becomes part of a URL.
     if (file.path.split(/[\\/]/).includes('..')) return { codeProblem: 'the path is outside the repository' };
     const late = () => new Error('the request to the forge timed out');
-    const found = await runWithTimeout((signal) => forge.file(file, signal), { ms: TIMEOUT_MS, late }, runtime);
-    const code = found && quoteLines(redact(maskKeys(file.path, found.text)), line, line);
+    // An operator sees the lines of excluded files too, but no keys.
+    const gated = gateForge(forge, async () => []);
+    const found = await runWithTimeout((signal) => gated.file(file, signal), { ms: TIMEOUT_MS, late }, runtime);
+    const code = found && quoteLines(redact(found.text), line, line);
     return code ? { code } : { codeProblem: 'the line was not found on the forge' };
   }
 }

@@ -1,3 +1,4 @@
+import { gateForge } from '../../agents/context/gate/gate-forge.ts';
 import type { ToolContext } from '../../agents/context/task/tool-context.ts';
 import { NO_REVIEW_DEFAULTS } from '../../protocols/repositories/review-defaults.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
@@ -27,6 +28,7 @@ export function createReadingContext(
     redact: maskSecrets,
     signal: new AbortController().signal,
     ...over,
-    forge,
+    raw: forge,
+    forge: gateForge(forge, over.reviewedPaths ?? (async () => [])),
   };
 }

@@ -5,13 +5,14 @@ import { NO_REVIEW_DEFAULTS } from '../../protocols/repositories/review-defaults
 import { buildRepositoryEvent } from '../../roles/orchestrator/schedules/repository-event.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { meshEvent } from '../fakes/events.ts';
+import { type ContextFields, gatePorts } from './gate-ports.ts';
 
 export function campaignEventOf(repository: string, time = meshEvent({}).time): MeshEvent {
   const campaign = { general: 'any-general', title: 'Any', repositories: [repository] };
   return buildRepositoryEvent(meshEvent({ time }), campaign, repository);
 }
 
-export function toToolContext(event: MeshEvent, parts: Partial<ToolContext>): ToolContext {
+export function toToolContext(event: MeshEvent, parts: ContextFields): ToolContext {
   const by = { general: 'any-general', cluster: 'test' };
   const { signal } = new AbortController();
   return {
@@ -21,12 +22,12 @@ export function toToolContext(event: MeshEvent, parts: Partial<ToolContext>): To
     redact: maskSecrets,
     reviewDefaults: NO_REVIEW_DEFAULTS,
     signal,
-    ...parts,
+    ...gatePorts(parts),
   };
 }
 
 /** Returns a function that calls a read tool in a task for this event, and returns what the model gets. */
-export function bindToolCalls(event: MeshEvent, parts: Partial<ToolContext>) {
+export function bindToolCalls(event: MeshEvent, parts: ContextFields) {
   return async (tool: BuiltInToolName, args: object = {}): Promise<string> => {
     const checked = TOOLS[tool].check(JSON.stringify(args));
     if (!checked.ok) return `Refused: ${checked.problem}`;

@@ -8,6 +8,7 @@ import { LocalDirectory } from '../../daemon/adapters/git/reader/local-directory
 import { NO_REVIEW_DEFAULTS } from '../../protocols/repositories/review-defaults.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
+import { type ContextFields, gatePorts } from './gate-ports.ts';
 
 const STATUSES = { A: 'added', D: 'removed', R: 'renamed' } as const;
 
@@ -67,7 +68,7 @@ export class Checkout implements Disposable {
   }
 
   /** Returns the context of a pull request whose head is the last commit. */
-  toToolContext(over: Partial<ToolContext> = {}): ToolContext {
+  toToolContext(over: ContextFields = {}): ToolContext {
     const sha = this.git(['rev-parse', 'HEAD']).trim();
     return {
       repository: 'acme/app',
@@ -80,9 +81,8 @@ export class Checkout implements Disposable {
       labels: [],
       by: { general: 'any-general', cluster: 'test' },
       redact: maskSecrets,
-      git: new CommitReader(new LocalDirectory({ gitDir: this.gitDir })),
       signal: new AbortController().signal,
-      ...over,
+      ...gatePorts({ git: new CommitReader(new LocalDirectory({ gitDir: this.gitDir })), ...over }),
     };
   }
 

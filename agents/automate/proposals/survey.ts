@@ -6,12 +6,13 @@ import { computeDigest } from '#protocols/ids.ts';
 import { timestamp } from '#protocols/time.ts';
 import { parseBrief } from '#protocols/work/proposal.ts';
 import { issueTextHash } from '#roles/policy/text-hash.ts';
-import type { Forge, OwnIssue } from '#roles/ports/forge/forge.ts';
+import type { OwnIssue } from '#roles/ports/forge/forge.ts';
 import { tableKey } from '#roles/ports/store/tables.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
 import { resolveSubjectName } from '#roles/replica/tables/repository-names.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { cleanMarkdown, cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { loadBriefState } from '../../develop/tables/brief-state.ts';
@@ -60,7 +61,7 @@ export const SurveySchema = z.object({
 });
 export type Survey = z.infer<typeof SurveySchema>;
 
-export function requireForge({ task, parts }: StepContext): Forge {
+export function requireForge({ task, parts }: StepContext): SealedForge {
   if (parts.forge === undefined) throw new MeshError('forge-unconfigured', { repository: task.event.repository });
   return parts.forge;
 }

@@ -3,13 +3,14 @@ import { filterInTurns } from '#lib/turns.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import type { ChangedFile, Forge, Listing } from '#roles/ports/forge/forge.ts';
 import { type LoadPaths, loadFileRules } from './file-rules.ts';
+import { type FileReads, FORGE_METHODS, type GatedForge, type SealedForge } from './forge-methods.ts';
 import { gateChanges } from './gate-changes.ts';
 
-const UNGATED = new WeakMap<object, Forge>();
+const UNGATED = new WeakMap<SealedForge, Forge>();
 
 /** Returns a forge on which excluded files do not exist and keys are masked. It serves one repository (T17). */
-export function gateForge(gatedOrNot: Forge, reviewedPaths: LoadPaths): Forge {
-  const forge = bypassGate(gatedOrNot);
+export function gateForge(sealed: SealedForge, reviewedPaths: LoadPaths): GatedForge {
+  const forge = bypassGate(sealed);
   const loadRules = () => loadFileRules({ reviewedPaths });
   const gate = async (
     files: Listing<ChangedFile>,
@@ -26,7 +27,7 @@ export function gateForge(gatedOrNot: Forge, reviewedPaths: LoadPaths): Forge {
     const isRefusal = (error: unknown) => !signal.aborted && !isUnavailable(error);
     return gateChanges(files, await loadRules(), (path) => ignoreError(readText(path), isRefusal));
   };
-  const reads: Pick<Forge, 'file' | 'paths' | 'changedFiles' | 'compare'> = {
+  const reads: FileReads = {
     file: async (query, signal) => {
       const { isReadable, show } = await loadRules();
       const file = isReadable(query.path) ? await forge.file(query, signal) : undefined;
@@ -46,18 +47,17 @@ export function gateForge(gatedOrNot: Forge, reviewedPaths: LoadPaths): Forge {
       return { ...comparison, files: await gate(comparison.files, query.repository, async () => query.head, signal) };
     },
   };
-  // The other methods return no file. They are bound, because an adapter may have private fields.
-  const gated = new Proxy(forge, {
-    get: (target, name) => {
-      const member: unknown = Reflect.get(Object.hasOwn(reads, name) ? reads : target, name);
-      return typeof member === 'function' ? member.bind(target) : member;
-    },
+  const passing = Object.entries(FORGE_METHODS).flatMap(([name, kind]) => {
+    const method = kind === 'passes' ? forge[name as keyof SealedForge] : undefined;
+    return method === undefined ? [] : [[name, method.bind(forge)]];
   });
+  const gated: GatedForge = { ...(Object.fromEntries(passing) as SealedForge), ...reads, isGated: true };
   UNGATED.set(gated, forge);
   return gated;
 }
 
-/** Returns the forge behind the gate, for settings and fixed rules. scripts/check/layers/gate.ts lists who may call it. */
-export function bypassGate<F extends Pick<Forge, 'file'>>(forge: F): F | Forge {
-  return UNGATED.get(forge) ?? forge;
+/** Returns the raw forge. scripts/check/layers/rules.ts lists who may import this. */
+export function bypassGate(forge: SealedForge): Forge {
+  // Only the type seals the forge of the parts.
+  return UNGATED.get(forge) ?? (forge as Forge);
 }

@@ -3,12 +3,23 @@ import { isKeyFile } from '#roles/text/secrets/key-files.ts';
 import { splitAtMasks } from '#roles/text/secrets/redact.ts';
 import { type FileRules, type LoadPaths, loadFileRules, showFiles } from './file-rules.ts';
 
+type GitReads = Omit<GitReader, 'isGated'>;
+
+/** The reader in the parts of an agent. None of its methods can be called. */
+export type SealedGit = Readonly<Record<keyof GitReads, unknown>> & Pick<GitReader, 'isGated'>;
+
+export interface GatedGit extends GitReads {
+  readonly isGated: true;
+}
+
 type ReadFiles = (paths: readonly string[]) => Promise<ReadonlyMap<string, string>>;
 
 /** Returns a reader for which excluded files do not exist and keys are masked. It serves one repository (T17). */
-export function gateGit(git: GitReader, reviewedPaths: LoadPaths): GitReader {
+export function gateGit(sealed: SealedGit, reviewedPaths: LoadPaths): GatedGit {
+  const git = sealed as GitReader;
   const loadRules = () => loadFileRules({ reviewedPaths });
   return {
+    isGated: true,
     grep: async (query, signal) => {
       const rules = await loadRules();
       const found = await git.grep(query, signal);

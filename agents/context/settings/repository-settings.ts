@@ -12,9 +12,11 @@ import {
 } from '#protocols/repositories/repository-settings.ts';
 import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
-import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
+import type { ForgeFile } from '#roles/ports/forge/forge.ts';
 import { type ShareRead, UNSHARED } from '#roles/ports/forge/share-read.ts';
+import type { SealedForge } from '../gate/forge-methods.ts';
 import { bypassGate } from '../gate/gate-forge.ts';
+import type { ChangedPath } from '../gate/list-paths.ts';
 import { followLinks } from './follow-links.ts';
 
 const COMMIT_ID = /^[0-9a-f]{40}$/;
@@ -24,7 +26,7 @@ export interface SettingsSource {
   readonly repository: string;
   /** Default branch of the repository, if the event names it. */
   readonly branch?: string;
-  readonly forge?: Forge;
+  readonly forge?: SealedForge;
   /** Absent: each call reads the file. */
   readonly share?: ShareRead;
   readonly signal: AbortSignal;
@@ -81,22 +83,22 @@ export interface SettingsFile {
 }
 
 export interface SettingsFileSource extends Pick<SettingsSource, 'repository' | 'share' | 'signal'> {
-  readonly forge: Pick<Forge, 'file'>;
+  readonly forge: SealedForge;
 }
 
 /** Reads the file of a commit or branch; undefined if there is none. */
 export function fetchSettingsFile(source: SettingsFileSource, ref: string): Promise<SettingsFile | undefined> {
-  const { repository, share = UNSHARED, signal } = source;
-  const run = (signal: AbortSignal) => readSettingsFile({ ...source, signal }, ref);
+  const { repository, forge, share = UNSHARED, signal } = source;
+  const run = (signal: AbortSignal) =>
+    readSettingsFile((path) => bypassGate(forge).file({ repository, path, ref }, signal));
   return share({ key: `settings ${repository} ${ref}`, of: COMMIT_ID.test(ref) ? 'commit' : 'branches', run }, signal);
 }
 
-async function readSettingsFile(
-  { repository, forge, signal }: SettingsFileSource,
-  ref: string,
+export async function readSettingsFile(
+  read: (path: string) => Promise<ForgeFile | undefined>,
 ): Promise<SettingsFile | undefined> {
   for (const path of REPOSITORY_SETTINGS_FILES) {
-    const found = await followLinks(path, (each) => bypassGate(forge).file({ repository, path: each, ref }, signal));
+    const found = await followLinks(path, read);
     if ('problem' in found) {
       if (found.problem === 'missing') continue;
       const problems = [`${path} is a symbolic link that does not point to a file in the repository`];
@@ -113,6 +115,6 @@ async function readSettingsFile(
   return undefined;
 }
 
-export function changesSettings({ path, target }: SettingsFile, files: readonly ChangedFile[]): boolean {
+export function changesSettings({ path, target }: SettingsFile, files: readonly ChangedPath[]): boolean {
   return files.some((file) => file.path === path || file.path === target);
 }

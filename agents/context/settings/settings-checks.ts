@@ -12,13 +12,14 @@ import { isEventPaused } from '#roles/policy/definitions/pause.ts';
 import { isPullRequestChange, isPush } from '#roles/policy/forges/forges.ts';
 import type { AppliedDefinitions } from '#roles/ports/applied-definitions.ts';
 import type { EffectService } from '#roles/ports/effects.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../gate/forge-methods.ts';
+import { listChangedPaths } from '../gate/list-paths.ts';
 import { changesSettings, fetchSettingsFile } from './repository-settings.ts';
 import { buildSettingsCheck, findSettingsCommit, SETTINGS_CHECK, type SettingsCommit } from './settings-check.ts';
 
@@ -27,7 +28,7 @@ export interface SettingsChecksParts {
   readonly tables: Tables;
   readonly roster: Roster;
   readonly service: EffectService;
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly reviewDefaults: ReviewDefaults;
   readonly redact: Redact;
   readonly sets?: Pick<AppliedDefinitions, 'current'>;
@@ -116,7 +117,7 @@ export class SettingsChecks {
     const file = await fetchSettingsFile({ repository, forge, signal }, sha);
     if (file === undefined) return;
     if (pull !== undefined) {
-      const { items } = await forge.changedFiles({ repository, ...pull }, signal);
+      const { items } = await listChangedPaths({ repository, ...pull }, forge, signal);
       if (!changesSettings(file, items)) return;
     }
     const effect = { eventId, slot: SLOT, name, kind: 'check-run', target, isStanding: true } as const;

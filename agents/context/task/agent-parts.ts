@@ -2,11 +2,9 @@ import type { NodeCard } from '#protocols/presence.ts';
 import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import type { ApproverOptions } from '#roles/policy/approvers.ts';
 import type { AppliedDefinitions, SetHistory } from '#roles/ports/applied-definitions.ts';
-import type { GitReader } from '#roles/ports/code/git-reader.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
 import type { EffectService } from '#roles/ports/effects.ts';
 import type { FindEndpoint } from '#roles/ports/endpoints.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { ForgeAddresses } from '#roles/ports/forge/platform.ts';
 import type { ReviewThreads } from '#roles/ports/forge/review-threads.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
@@ -18,6 +16,8 @@ import type { Journal } from '#roles/ports/store/journal.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import type { Customisation, Templates } from '#roles/ports/templates.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../gate/forge-methods.ts';
+import type { SealedGit } from '../gate/gate-git.ts';
 import type { Manifests } from '../prompts/manifests.ts';
 import type { CodeSearch } from './code-search.ts';
 import type { SharedReads } from './shared-reads.ts';
@@ -57,7 +57,7 @@ interface AgentCapabilities {
   /** Absent: answers stay inside the mesh. */
   readonly effects?: EffectService;
   /** Absent: a general sees only the event. */
-  readonly forge?: Forge;
+  readonly forge?: SealedForge;
   /** Absent: each read of `forge` and `threads` is a request. */
   readonly reads?: SharedReads;
   /** Absent: commits get an author address that belongs to no account. */
@@ -67,7 +67,7 @@ interface AgentCapabilities {
   /** Absent: this node cannot read repositories. */
   readonly search?: CodeSearch;
   /** Absent: no exact search, line history or callers. */
-  readonly git?: GitReader;
+  readonly git?: SealedGit;
   readonly syntax?: Syntax;
   /** Absent: no cluster, Prometheus or MCP tools. */
   readonly nodeTools?: NodeTools;

@@ -1,5 +1,6 @@
 import { canWrite, isTrustedAssociation, mayBePrivateMember } from '#roles/policy/trust.ts';
-import type { Forge, ForgeIssue } from '#roles/ports/forge/forge.ts';
+import type { ForgeIssue } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../gate/forge-methods.ts';
 import { unlessRefused } from './unless-refused.ts';
 
 /**
@@ -8,7 +9,7 @@ import { unlessRefused } from './unless-refused.ts';
  */
 export async function isTrustedAuthor(
   thread: Pick<ForgeIssue, 'repository' | 'author' | 'association'>,
-  forge: Pick<Forge, 'permission'>,
+  forge: Pick<SealedForge, 'permission'>,
   signal: AbortSignal,
 ): Promise<boolean> {
   if (!mayBePrivateMember(thread)) return isTrustedAssociation(thread.association);

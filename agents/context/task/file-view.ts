@@ -1,11 +1,4 @@
-import type {
-  GitReader,
-  GrepQuery,
-  GrepResult,
-  LineCommit,
-  LineHistoryQuery,
-  Revision,
-} from '#roles/ports/code/git-reader.ts';
+import type { GrepQuery, GrepResult, LineCommit, LineHistoryQuery, Revision } from '#roles/ports/code/git-reader.ts';
 import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
 import type { ToolRefusal } from './tool-refusal.ts';
 
@@ -24,7 +17,7 @@ export interface ShownLines {
 
 interface SearchResult extends GrepResult {
   /** Reads the searched version of these files. */
-  readFiles(paths: readonly string[]): ReturnType<GitReader['readFiles']>;
+  readFiles(paths: readonly string[]): Promise<ReadonlyMap<string, string>>;
 }
 
 /**

@@ -1,10 +1,11 @@
 import { computeDigest } from '#protocols/ids.ts';
 import { isPointer } from '#protocols/repositories/file-mode.ts';
-import type { ChangedFile, Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ChangedFile, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
 import { isKnownLockFile, judgeLockFile, type LockVerdict } from '#roles/text/diff/lock-sources.ts';
 import { classifyUnnamed } from '#roles/text/diff/rank.ts';
+import type { SealedForge } from '../gate/forge-methods.ts';
 import { isTrustedAuthor } from './author-trust.ts';
 import { readSharedPull } from './step-context.ts';
 import type { ToolContext } from './tool-context.ts';
@@ -33,7 +34,7 @@ export async function isFromFork(context: ToolContext): Promise<boolean> {
  */
 export async function hasForeignBranch(
   pull: ForgePullRequest | undefined,
-  forge: Forge,
+  forge: SealedForge,
   signal: AbortSignal,
 ): Promise<boolean> {
   if (pull === undefined) return true;

@@ -1,9 +1,9 @@
 import type { Revision } from '#roles/ports/code/git-reader.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import { isKeyFile } from '#roles/text/secrets/key-files.ts';
 import { createKeyMask } from '#roles/text/secrets/known-keys.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { FileRules } from '../gate/file-rules.ts';
+import type { SealedForge } from '../gate/forge-methods.ts';
 import { bypassGate } from '../gate/gate-forge.ts';
 import { unlessRefused } from './unless-refused.ts';
 
@@ -11,7 +11,12 @@ import { unlessRefused } from './unless-refused.ts';
 export const MAX_LOG_KEY_FILES = 30;
 
 /** Returns a function that masks the values of a commit's key files in the log of a job, which may print them. */
-export async function loadKeyMask(at: Revision, rules: FileRules, gated: Forge, signal: AbortSignal): Promise<Redact> {
+export async function loadKeyMask(
+  at: Revision,
+  rules: FileRules,
+  gated: SealedForge,
+  signal: AbortSignal,
+): Promise<Redact> {
   const forge = bypassGate(gated);
   const tree = await unlessRefused(forge.paths(at, signal), signal);
   const paths = (tree?.items ?? [])

@@ -1,5 +1,5 @@
-import type { GitReader } from '#roles/ports/code/git-reader.ts';
 import { gateForge } from '../gate/gate-forge.ts';
+import type { SealedGit } from '../gate/gate-git.ts';
 import { gateGit } from '../gate/gate-git.ts';
 import { type ChangeAtHead, loadAddedExclusions } from '../settings/added-exclusions.ts';
 import {
@@ -9,7 +9,10 @@ import {
 } from '../settings/repository-settings.ts';
 import type { ToolContext } from './tool-context.ts';
 
-type Gate = Pick<ToolContext, 'forge' | 'git'> & Required<Pick<ToolContext, 'reviewedPaths' | 'addedExclusions'>>;
+interface Gate extends Required<Pick<ToolContext, 'reviewedPaths' | 'addedExclusions'>> {
+  readonly forge: ToolContext['forge'];
+  readonly git: ToolContext['git'];
+}
 
 /**
  * Returns the ports through which a task reads its repository, and the patterns that they obey. The settings are loaded
@@ -17,7 +20,7 @@ type Gate = Pick<ToolContext, 'forge' | 'git'> & Required<Pick<ToolContext, 'rev
  * @param findChange returns the change that the task is about, whose own exclusions apply too
  */
 export function openGate(
-  source: ReviewSettingsSource & { readonly git?: GitReader },
+  source: ReviewSettingsSource & { readonly git?: SealedGit },
   findChange?: () => Promise<ChangeAtHead | undefined>,
 ): Gate {
   const { repository, forge, git } = source;

@@ -13,9 +13,10 @@ import type { ReviewNote } from '#protocols/work/result.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '#roles/policy/allowed-tools.ts';
 import { getEventAuthor, WRITER_ASSOCIATION } from '#roles/policy/trust.ts';
-import type { Forge, ForgePullRequest, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest, IssueRef } from '#roles/ports/forge/forge.ts';
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { isApprovedWork, resolveTrust } from '#roles/replica/tables/developed-pulls.ts';
+import type { SealedForge } from '../gate/forge-methods.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
 import type { ChangeAtHead } from '../settings/added-exclusions.ts';
 import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
@@ -85,7 +86,8 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
 /** A comment names no commit, so it is about the current head of its pull request. */
 async function findChange(
   { data: { pullRequest, push } }: MeshEvent,
-  location: Pick<ToolContext, 'repository' | 'number' | 'isPullRequest' | 'sha' | 'forge' | 'share' | 'signal'>,
+  location: Pick<ToolContext, 'repository' | 'number' | 'isPullRequest' | 'sha' | 'share' | 'signal'> &
+    Pick<AgentParts, 'forge'>,
 ): Promise<ChangeAtHead | undefined> {
   const { repository, number, isPullRequest, sha, forge } = location;
   if (!isPullRequest || number === undefined) return push && sha ? { head: sha } : undefined;
@@ -103,7 +105,7 @@ export function hasOwnManifest({ manifest: { name }, parts }: Pick<StepContext, 
 /** Reads the pull request of the event once for all generals. Not for a check that guards a write. */
 export function readSharedPull(
   at: IssueRef,
-  forge: Forge,
+  forge: SealedForge,
   { share = UNSHARED, signal }: Pick<ToolContext, 'share' | 'signal'>,
 ): Promise<ForgePullRequest> {
   const run = (signal: AbortSignal) => forge.pullRequest(at, signal);

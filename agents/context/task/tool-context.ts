@@ -4,13 +4,14 @@ import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts'
 import { DAY_MS } from '#protocols/time.ts';
 import type { CodeAccess } from '#roles/general/workflow/workflow.ts';
 import { shortTypeOf } from '#roles/policy/forges/forges.ts';
-import type { GitReader } from '#roles/ports/code/git-reader.ts';
-import type { CommitRange, Forge, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { CommitRange, IssueRef } from '#roles/ports/forge/forge.ts';
 import type { ShareRead } from '#roles/ports/forge/share-read.ts';
 import type { NodeTools } from '#roles/ports/node-tools.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import type { PatternLists } from '#roles/text/diff/naming.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { GatedForge } from '../gate/forge-methods.ts';
+import type { GatedGit } from '../gate/gate-git.ts';
 import type { ChangeAtHead } from '../settings/added-exclusions.ts';
 import type { CodeSearch } from './code-search.ts';
 import type { FileView } from './file-view.ts';
@@ -58,12 +59,12 @@ export interface ToolContext {
   readonly by: { readonly general: string; readonly cluster: string };
   readonly redact: Redact;
   /** Like `git`, it is behind the gate: excluded files do not exist, and keys are masked (T17). */
-  readonly forge?: Forge;
+  readonly forge?: GatedForge;
   readonly reviewDefaults: ReviewDefaults;
   /** Shares reads with the other work on this event. */
   readonly share?: ShareRead;
   readonly search?: CodeSearch;
-  readonly git?: GitReader;
+  readonly git?: GatedGit;
   /** The agent's own work, which the tools read in place of `ref`. */
   readonly workingFiles?: FileView;
   /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */

@@ -1,12 +1,14 @@
 import { plural } from '#lib/plural.ts';
 import { findActionsRun } from '#protocols/repositories/actions-run.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
-import type { Forge, ForgeCheck } from '#roles/ports/forge/forge.ts';
+import type { ForgeCheck } from '#roles/ports/forge/forge.ts';
 import { LOG_GAP } from '#roles/text/ci-log.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { isPathSelected } from '#roles/text/patterns/selection.ts';
 import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
 import { toFileRules } from '../../context/gate/file-rules.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
+import { bypassGate } from '../../context/gate/gate-forge.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { loadKeyMask } from '../../context/task/key-mask.ts';
@@ -19,7 +21,7 @@ import { isMeshCheck } from './check-report.ts';
 import { excerptLog, identifyFailures } from './log-excerpt.ts';
 
 type AtCommit = { readonly repository: string; readonly head: { readonly sha: string } };
-type CheckParts = Pick<AgentParts, 'redact' | 'reviewDefaults'> & { readonly forge: Forge };
+type CheckParts = Pick<AgentParts, 'redact' | 'reviewDefaults'> & { readonly forge: SealedForge };
 
 export const FIX_CHECKS_PROMPT =
   'Checks failed on the latest commit. Fix what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
@@ -47,7 +49,7 @@ interface FailedChecks {
 /** Returns the failed third-party checks that a code change could fix. */
 export async function listFailedChecks(
   { repository, head }: AtCommit,
-  forge: Forge,
+  forge: SealedForge,
   signal: AbortSignal,
 ): Promise<readonly ForgeCheck[]> {
   const checks = await unlessRefused(forge.checks({ repository, sha: head.sha }, signal), signal);
@@ -82,7 +84,10 @@ export async function readFailedChecks(
   const jobs = failed.slice(0, MAX_NAMES).map((check, at) => {
     const { name, url } = check;
     const load = async () => {
-      const output = await unlessRefused(forge.checkOutput?.({ repository, sha: head.sha, name, url }, signal), signal);
+      const output = await unlessRefused(
+        bypassGate(forge).checkOutput?.({ repository, sha: head.sha, name, url }, signal),
+        signal,
+      );
       return { ...output, log: output?.log && clean(decodeGoEvents(output.log)) };
     };
     let loaded: Awaited<ReturnType<typeof load>> | undefined;

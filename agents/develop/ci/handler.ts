@@ -6,7 +6,8 @@ import type { AgentHandler, HandlerSelector } from '#roles/general/workflow/runn
 import { isWait } from '#roles/general/workflow/waits.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { isFailedJob, isFailedRun } from '#roles/policy/forges/failed-run.ts';
-import type { Forge, ForgeCheck } from '#roles/ports/forge/forge.ts';
+import type { ForgeCheck } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import { readEarlierAnswers } from '../../context/prompts/memory.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
@@ -33,7 +34,7 @@ export function selectFailedRun(answer: AgentHandler, parts: AgentParts): Handle
     assignment !== undefined && isFailedRun(event) && isMarkdownGeneral(general.name, parts) ? handler : undefined;
 }
 
-function explainWith(answer: AgentHandler, parts: AgentParts & { readonly forge: Forge }): AgentHandler {
+function explainWith(answer: AgentHandler, parts: AgentParts & { readonly forge: SealedForge }): AgentHandler {
   return async (runner, context, session) => {
     const { event, signal } = context;
     const commit = await locateFailure(event, parts.tables);
@@ -75,7 +76,7 @@ async function findNewerState(
   commit: FailedCommit,
   explained: readonly ForgeCheck[],
   context: TaskContext,
-  parts: AgentParts & { readonly forge: Forge },
+  parts: AgentParts & { readonly forge: SealedForge },
 ): Promise<string | undefined> {
   const { event, signal, isTrial } = context;
   if (isTrial) return undefined;

@@ -6,10 +6,12 @@ import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
 import type { StepResult } from '#roles/general/workflow/workflow.ts';
 import { issueTextHash } from '#roles/policy/text-hash.ts';
-import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { getNewCommentOrReview } from '#roles/replica/queries/permissions.ts';
 import { getBrief, getVerdict } from '#roles/replica/queries/proposals.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '#roles/replica/tables/developed-pulls.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
+import { listChangedPaths } from '../../context/gate/list-paths.ts';
 import { isByApprover } from '../../context/task/actor-permission.ts';
 import { describeFailedChecks, listFailedChecks } from '../checks/failed-checks.ts';
 import { isRepairEvent } from '../routing/repair.ts';
@@ -93,12 +95,12 @@ function skip(why: string): StepResult<null> {
 export async function createStateFromPull(
   pull: ForgePullRequest & { readonly generationId: string },
   { issue, ...feedback }: Pick<DeveloperState, 'issue'> & Omit<ReviewFeedback, 'number' | 'generationId' | 'paths'>,
-  forge: Forge,
+  forge: SealedForge,
   signal: AbortSignal,
 ): Promise<DeveloperState> {
   const { number, generationId, head } = pull;
   const commits = { base: pull.base.sha, head: head.sha };
-  const changed = await forge.changedFiles({ ...pull, commits }, signal);
+  const changed = await listChangedPaths({ ...pull, commits }, forge, signal);
   const paths = changed.items.flatMap(({ path, status }) => (status === 'removed' ? [] : [path]));
   // A person's pull request has no generation.
   const description = generationId === '' ? undefined : findOwnNotes(pull.body);

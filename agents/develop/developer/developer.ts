@@ -6,8 +6,8 @@ import { shutdownError } from '#roles/policy/failure.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
 import type { Workspace, Workspaces } from '#roles/ports/code/workspace.ts';
 import type { EffectService } from '#roles/ports/effects.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Model } from '#roles/ports/models/model.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
@@ -67,7 +67,7 @@ import { installDependencies } from './writing/dependencies.ts';
 /** The parts that a developer requires. */
 export type DeveloperParts = DevelopmentParts & {
   readonly model: Model;
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly workspaces: Workspaces;
   readonly syntax: Syntax;
   readonly effects: EffectService;

@@ -4,13 +4,14 @@ import { parseIssueSubject } from '#protocols/repositories/subject-name.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { type ApproverOptions, canCommentApprove, scopeApprovers } from '#roles/policy/approvers.ts';
 import { isOnlyCommands } from '#roles/policy/commands.ts';
-import type { Forge, ForgeComment } from '#roles/ports/forge/forge.ts';
+import type { ForgeComment } from '#roles/ports/forge/forge.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { fitComments, formatOmissionNote, type RankedComment } from '../../context/prompts/fit-comments.ts';
 import { formatOwnAuthor, isOwnComment, parseOwnQuestion } from '../../repository/issues/own-questions.ts';
 import { fetchPermissions } from '../../repository/issues/permissions.ts';
@@ -21,7 +22,7 @@ import type { DeveloperState } from './state.ts';
 export type ApprovedComments = NonNullable<DeveloperState['issue']['said']>;
 
 export interface ApprovedCommentsParts {
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly tables: Pick<Tables, 'get' | 'range'>;
   readonly journal: Journal;
   readonly approvers?: ApproverOptions;

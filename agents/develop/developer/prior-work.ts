@@ -1,8 +1,9 @@
 import { effectKey } from '#protocols/effects/effects.ts';
-import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { lookupDevelopedPull, PULL_REQUEST_EFFECT } from '#roles/replica/tables/developed-pulls.ts';
 import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import type { AssignedTask } from './publish.ts';
 
 /** What earlier developments of the same issue left behind. */
@@ -16,7 +17,7 @@ export interface PriorWork {
 /** Finds developments of another text of the issue, or of the same text if an operator replayed the event. */
 export async function findPriorWork(
   { event, assignment, signal }: AssignedTask,
-  { tables, forge }: { readonly tables: Tables; readonly forge: Forge },
+  { tables, forge }: { readonly tables: Tables; readonly forge: SealedForge },
 ): Promise<PriorWork> {
   const ownKey = effectKey(assignment.eventId, assignment.slot, PULL_REQUEST_EFFECT);
   const rows = await rangeRows(tables, 'developed_pulls');

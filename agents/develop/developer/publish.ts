@@ -4,10 +4,10 @@ import type { GenerationState } from '#protocols/records/agent-records.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import type { BaseFile } from '#roles/ports/code/workspace.ts';
 import type { EffectService } from '#roles/ports/effects.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import { PULL_REQUEST_EFFECT } from '#roles/replica/tables/developed-pulls.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { renderDescription } from '../../context/markdown/commit-text.ts';
 import { renderCode } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
@@ -27,7 +27,7 @@ import { formatAddedPackages } from './writing/dependencies.ts';
 
 export type AssignedTask = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
 export type PublishParts = DevelopmentParts & { readonly effects: EffectService };
-export type ReviewParts = PublishParts & { readonly forge: Forge };
+export type ReviewParts = PublishParts & { readonly forge: SealedForge };
 
 export interface ChangeSet {
   readonly files: ReadonlyMap<string, string | null>;

@@ -6,10 +6,11 @@ import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { type ApproverOptions, canApprove, canCommentApprove } from '#roles/policy/approvers.ts';
 import { isOnlyCommands } from '#roles/policy/commands.ts';
 import { issueTextHash } from '#roles/policy/text-hash.ts';
-import type { Forge, ForgeComment } from '#roles/ports/forge/forge.ts';
+import type { ForgeComment } from '#roles/ports/forge/forge.ts';
 import { IMAGE_PLACEHOLDER } from '#roles/text/markdown/page-text.ts';
 import { formatUnreadNote, type RemovalCounts } from '#roles/text/markdown/removals.ts';
 import { cleanJson } from '#roles/text/markdown/untrusted.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { formatOwnAuthor, isOwnComment, parseOwnQuestion } from '../../repository/issues/own-questions.ts';
 import { fetchPermissions } from '../../repository/issues/permissions.ts';
@@ -78,7 +79,7 @@ export interface ReadIssueOptions {
  */
 export async function readIssue(
   { event, actorPermission, signal }: Pick<TaskContext, 'event' | 'actorPermission' | 'signal'>,
-  forge: Forge | undefined,
+  forge: SealedForge | undefined,
   { approvers = {}, heard, code }: ReadIssueOptions = {},
 ): Promise<IssueSnapshot | undefined> {
   const { issue } = event.data;

@@ -3,9 +3,10 @@ import { truncate } from '#lib/truncate.ts';
 import type { SourceReply } from '#protocols/wire/source-frames.ts';
 import type { CodeChange, ShownLines } from '#protocols/work/code-read.ts';
 import { type CommitDifference, type OwnCommits, SHORT_HASH_CHARS } from '#roles/ports/code/own-commits.ts';
-import type { CommitRange, Forge } from '#roles/ports/forge/forge.ts';
+import type { CommitRange } from '#roles/ports/forge/forge.ts';
 import { rankFiles } from '#roles/text/diff/rank.ts';
 import { selectPaths } from '#roles/text/patterns/search-glob.ts';
+import type { GatedForge } from '../../context/gate/forge-methods.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { maskText } from '../../context/tools/node-tool.ts';
@@ -16,7 +17,7 @@ import { formatDiffPart } from '../../runtime/tools/files/read-diff.ts';
 import { findSolePrefix, readPrefix } from './tags.ts';
 
 export interface RangeContext extends ToolContext {
-  readonly forge: Forge;
+  readonly forge: GatedForge;
   readonly ownCommits: OwnCommits;
 }
 

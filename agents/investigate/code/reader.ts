@@ -3,12 +3,12 @@ import { asMeshError } from '#protocols/errors.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import type { SourceReply } from '#protocols/wire/source-frames.ts';
-import type { GitReader } from '#roles/ports/code/git-reader.ts';
 import type { OwnCommits } from '#roles/ports/code/own-commits.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { gateForge } from '../../context/gate/gate-forge.ts';
+import type { SealedGit } from '../../context/gate/gate-git.ts';
 import { gateGit } from '../../context/gate/gate-git.ts';
 import { loadSettingsWithProblems, requireReviewedPaths } from '../../context/settings/repository-settings.ts';
 import { maskText } from '../../context/tools/node-tool.ts';
@@ -22,9 +22,9 @@ import { readVersion } from './tags.ts';
 
 export interface CodeReaderParts {
   readonly self: NodeCard;
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly reviewDefaults: ReviewDefaults;
-  readonly git: GitReader;
+  readonly git: SealedGit;
   readonly ownCommits: OwnCommits;
   readonly redact: Redact;
   readonly runtime: Pick<Runtime, 'after'>;

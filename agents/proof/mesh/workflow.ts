@@ -11,7 +11,7 @@ import { findRunObstacle } from '../../develop/developer/fix/obstacles.ts';
 import { locateComment } from '../../develop/developer/fix/remarks.ts';
 import type { AssignedTask, ReviewParts } from '../../develop/developer/publish.ts';
 import { recordAction } from '../../develop/tables/record-action.ts';
-import { createFileReader } from '../../repository/file-reader.ts';
+import { createRemarkFollower } from '../../review/publishing/change-lines.ts';
 import { loadProofs } from '../../review/queries/proofs.ts';
 import { recordProof } from '../../review/remarks/proofs.ts';
 import { getSubjectNumber } from '../../review/tables/pulls.ts';
@@ -65,8 +65,8 @@ async function select(work: AssignedTask, parts: ReviewParts): Promise<StepResul
     pull.state === 'open' ? await findRunObstacle(pull, parts, work.signal) : 'the pull request is closed';
   const remarks = obstacle ?? (await selectRemarks(pull, work, parts));
   if (typeof remarks === 'string') return stop({ claims: [] }, remarks);
-  const read = createFileReader({ forge: parts.forge, repository: pull.repository, signal: work.signal });
-  const claims = await Promise.all(remarks.map((remark) => toClaim(remark, pull.head.sha, read)));
+  const follow = createRemarkFollower(pull.repository, { forge: parts.forge, signal: work.signal });
+  const claims = await Promise.all(remarks.map((remark) => toClaim(remark, pull.head.sha, follow)));
   return start({ claims }, pull, work, parts);
 }
 

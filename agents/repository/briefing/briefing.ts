@@ -3,8 +3,8 @@ import { sumBy } from '#lib/sum.ts';
 import { flatMapInTurns } from '#lib/turns.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { CodePlace } from '#protocols/work/code-place.ts';
-import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
-import { bypassGate } from '../../context/gate/gate-forge.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import type { GatedForge, SealedForge } from '../../context/gate/forge-methods.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
@@ -80,7 +80,7 @@ export const MAX_BRIEFING_CHARS = 30_000;
 const MAX_CACHED = 16;
 /** Of the widened patches of all cached briefings. A larger briefing is cached alone. */
 const MAX_CACHED_CHARS = 8 * 2 ** 20;
-const CACHES = new WeakMap<Forge, LRUCache<string, Promise<Fetched>>>();
+const CACHES = new WeakMap<SealedForge, LRUCache<string, Promise<Fetched>>>();
 
 /**
  * Reads the forge and the repository once for all generals and turns of one event.
@@ -148,11 +148,11 @@ async function fetchOnce(
   scope: ReviewScope,
   changed: readonly string[],
   step: StepContext,
-  forge: Forge,
+  forge: GatedForge,
 ): Promise<Fetched> {
   const { task, toolContext } = step;
   // Each step has its own gate.
-  const owner = bypassGate(forge);
+  const owner = step.parts.forge ?? forge;
   const cache = CACHES.get(owner) ?? new LRUCache({ max: MAX_CACHED, maxSize: MAX_CACHED_CHARS });
   CACHES.set(owner, cache);
   // New exclusions apply at once.
@@ -184,7 +184,7 @@ async function fetchAll(
     recorded,
   }: ReviewScope & { readonly changed: readonly string[]; readonly recorded?: RecordedStatements },
   step: StepContext,
-  forge: Forge,
+  forge: GatedForge,
 ): Promise<Fetched> {
   const { task, toolContext, parts } = step;
   const { title = '', body = '' } = task.event.data.pullRequest ?? task.event.data.issue ?? {};

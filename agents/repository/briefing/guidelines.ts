@@ -1,8 +1,9 @@
 import { listDirectories } from '#lib/list-directories.ts';
 import { compareText } from '#protocols/ids.ts';
-import type { Forge, ForgeFile } from '#roles/ports/forge/forge.ts';
+import type { ForgeFile } from '#roles/ports/forge/forge.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
-import { bypassGate } from '../../context/gate/gate-forge.ts';
+import type { GatedForge } from '../../context/gate/forge-methods.ts';
+import { listAllPaths } from '../../context/gate/list-paths.ts';
 import { AGENT_FILES, COPILOT_FILE } from '../../context/settings/agent-files.ts';
 import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
@@ -37,7 +38,7 @@ const REVIEW_HEADING =
 export async function loadGuidelines(
   changed: readonly string[],
   toolContext: ToolContext,
-  forge: Forge,
+  forge: GatedForge,
   reader: 'author' | 'reviewer' = 'author',
 ): Promise<LoadedDocuments> {
   const { commits, branch = 'HEAD', redact } = toolContext;
@@ -86,12 +87,12 @@ function describeScope(path: string): string {
   return hidden === undefined ? '' : ` (for ${path.slice(0, -hidden.length) || 'all files'})`;
 }
 
-async function openSource(ref: string, { repository, signal }: ToolContext, forge: Forge): Promise<RuleSource> {
+async function openSource(ref: string, { repository, signal }: ToolContext, forge: GatedForge): Promise<RuleSource> {
   const cache = new Map<string, Promise<ForgeFile | undefined>>();
   const read = (path: string) =>
     cache.getOrInsertComputed(path, () => unlessRefused(forge.file({ repository, path, ref }, signal), signal));
   // The tree has excluded guidelines too, so that the review can name them as unread.
-  return { ref, read, tree: await unlessRefused(bypassGate(forge).paths({ repository, ref }, signal), signal) };
+  return { ref, read, tree: await unlessRefused(listAllPaths({ repository, ref }, forge, signal), signal) };
 }
 
 /**
@@ -103,7 +104,7 @@ async function loadReviewRules(
   base: RuleSource,
   known: RuleFiles['files'],
   toolContext: ToolContext,
-  forge: Forge,
+  forge: GatedForge,
 ): Promise<LoadedDocuments & Pick<RuleFiles, 'unread'>> {
   const { branch, baseBranch = branch, redact } = toolContext;
   const source = branch === undefined || baseBranch === branch ? base : await openSource(branch, toolContext, forge);

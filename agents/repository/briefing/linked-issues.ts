@@ -3,9 +3,10 @@ import { withoutHost } from '#protocols/repositories/repository-name.ts';
 import { scopeApprovers } from '#roles/policy/approvers.ts';
 import { issueTextHash } from '#roles/policy/text-hash.ts';
 import { isTrustedAssociation } from '#roles/policy/trust.ts';
-import type { Forge, ForgeIssue } from '#roles/ports/forge/forge.ts';
+import type { ForgeIssue } from '#roles/ports/forge/forge.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
 import { cleanMarkdown, cleanPlain, presentMarkdown } from '#roles/text/markdown/untrusted.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { isTrustedAuthor } from '../../context/task/author-trust.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
@@ -41,7 +42,7 @@ export function findLinkedIssues(text: string, repository: string): readonly num
 export async function loadLinkedIssues(
   description: string,
   context: ToolContext,
-  forge: Forge,
+  forge: SealedForge,
   parts?: SummaryParts,
 ): Promise<LoadedDocuments> {
   const { repository, number: own, redact, signal } = context;
@@ -105,7 +106,7 @@ export async function loadLinkedIssues(
 async function loadSummary(
   issue: ForgeIssue,
   { repository, signal }: ToolContext,
-  forge: Forge,
+  forge: SealedForge,
   parts: SummaryParts,
 ): Promise<{ readonly text: string; readonly isByStranger: boolean } | undefined> {
   const known = getConversation(`${repository}#${issue.number}`, parts.tables);

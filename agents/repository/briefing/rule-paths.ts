@@ -1,6 +1,8 @@
 import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
 import type { BaseFile } from '#roles/ports/code/workspace.ts';
-import type { Forge, ForgeFile } from '#roles/ports/forge/forge.ts';
+import type { ForgeFile } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
+import { bypassGate } from '../../context/gate/gate-forge.ts';
 import { AGENT_FILES, COPILOT_FILE } from '../../context/settings/agent-files.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { CONTRIBUTING_FILE } from './guidelines.ts';
@@ -33,8 +35,9 @@ export function isRulePath(path: string, traced: readonly string[] = []): boolea
 export async function traceRuleFiles(
   files: readonly BaseFile[],
   { repository, branch: ref = 'HEAD', signal }: Pick<ToolContext, 'repository' | 'branch' | 'signal'>,
-  forge: Forge,
+  sealed: SealedForge,
 ): Promise<string[]> {
+  const forge = bypassGate(sealed);
   const tree = await forge.paths({ repository, ref }, signal);
   const roots = tree.items.filter((path) => isRulePath(path));
   const requests = new Map<string, Promise<ForgeFile | undefined>>();

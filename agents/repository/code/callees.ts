@@ -1,10 +1,11 @@
 import { filterInTurns, flatMapInTurns } from '#lib/turns.ts';
 import type { CodePlace } from '#protocols/work/code-place.ts';
-import type { GitReader, LineMatch } from '#roles/ports/code/git-reader.ts';
+import type { LineMatch } from '#roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
 import { classifyUnnamed, rankFiles } from '#roles/text/diff/rank.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { GatedGit } from '../../context/gate/gate-git.ts';
 import { createReadableFilter, filterSourceLines } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { type Call, listCalls } from './calls.ts';
@@ -100,7 +101,7 @@ export async function findCallees(files: readonly ChangedFile[], toolContext: To
 }
 
 /** A search that was truncated still finds some definitions. */
-async function grepDefinitions(calls: readonly Call[], { repository, ref, signal }: ToolContext, git: GitReader) {
+async function grepDefinitions(calls: readonly Call[], { repository, ref, signal }: ToolContext, git: GatedGit) {
   const searches = [...Map.groupBy(calls, ({ language }) => language)].map(async ([language, own]) => {
     const names = `(${[...new Set(own.map(({ name }) => name.replaceAll('$', '\\$')))].join('|')})`;
     const forms = [`${KEYWORD}${names}([^A-Za-z0-9_]|$)`, WITHOUT_KEYWORD[language.family]?.(names)];

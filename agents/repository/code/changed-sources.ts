@@ -1,8 +1,8 @@
 import { flatMapInTurns, yieldIfDue } from '#lib/turns.ts';
-import type { GitReader } from '#roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { type Hunk, matchesNewSide, parseHunks, splitLines } from '#roles/text/diff/hunks.ts';
 import { classifyUnnamed, rankFiles } from '#roles/text/diff/rank.ts';
+import type { GatedGit } from '../../context/gate/gate-git.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { detectLanguage, type Language } from './definitions.ts';
 
@@ -33,7 +33,7 @@ export function selectLeadingFiles(ranked: readonly ChangedFile[]): ChangedFile[
 export async function loadChangedSources(
   files: readonly ChangedFile[],
   toolContext: ToolContext,
-  git: GitReader,
+  git: GatedGit,
 ): Promise<ChangedSource[]> {
   const { repository, ref, signal } = toolContext;
   const existing = rankFiles(files).filter((file) => file.status !== 'added' && classifyUnnamed(file) === undefined);

@@ -1,6 +1,7 @@
 import type { Incomplete, ReviewNote } from '#protocols/work/result.ts';
-import type { ChangedFile, CommitRange, Forge, Listing } from '#roles/ports/forge/forge.ts';
+import type { ChangedFile, CommitRange, Listing } from '#roles/ports/forge/forge.ts';
 import { classifyUnnamed } from '#roles/text/diff/rank.ts';
+import type { GatedForge } from '../../context/gate/forge-methods.ts';
 import { isFromFork } from '../../context/task/fork-files.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
@@ -8,13 +9,13 @@ import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { digestPaths } from './review-scope.ts';
 
 /** Returns the changed files without those that the repository's settings exclude from review. */
-export async function fetchChangedFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {
+export async function fetchChangedFiles(toolContext: ToolContext, forge: GatedForge): Promise<Listing<ChangedFile>> {
   const { reviewed, cut } = await fetchChange(toolContext, forge);
   return { items: reviewed, cut };
 }
 
 /** Returns all changed files, which no model may get, beside those that are reviewed. */
-export async function fetchChange(toolContext: ToolContext, forge: Forge) {
+export async function fetchChange(toolContext: ToolContext, forge: GatedForge) {
   const list = async (named?: readonly string[]) => {
     const { items, cut } = await listFiles(toolContext, forge, named);
     return { all: items, reviewed: await filterReviewedFiles(items, toolContext), cut };
@@ -54,7 +55,7 @@ export async function describeOtherFiles(toolContext: ToolContext): Promise<Pick
 
 async function listFiles(
   toolContext: ToolContext,
-  forge: Forge,
+  forge: GatedForge,
   named?: readonly string[],
 ): Promise<Listing<ChangedFile>> {
   const issueRef = toIssueRef(toolContext);

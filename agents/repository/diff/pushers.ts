@@ -1,11 +1,12 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isNewHead } from '#roles/policy/forges/forges.ts';
-import type { Forge, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { isAuthorExcluded, type ReviewSettings, UNKNOWN_PUSHER } from './review-scope.ts';
 
 interface PushersQuery {
-  readonly forge?: Pick<Forge, 'pushers' | 'commits'>;
+  readonly forge?: Pick<SealedForge, 'pushers' | 'commits'>;
   readonly signal: AbortSignal;
   /** A webhook may arrive before the forge lists its push. */
   readonly event?: MeshEvent;

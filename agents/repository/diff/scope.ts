@@ -1,6 +1,7 @@
 import { computeDigest } from '#protocols/ids.ts';
-import type { ChangedFile, CommitRange, Forge } from '#roles/ports/forge/forge.ts';
+import type { ChangedFile, CommitRange } from '#roles/ports/forge/forge.ts';
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
+import type { GatedForge } from '../../context/gate/forge-methods.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
@@ -63,7 +64,7 @@ function createPlaceComparer(reviewedHead: string, toolContext: ToolContext): Co
 export async function fetchPushedFiles(
   base: string,
   toolContext: ToolContext,
-  forge: Forge,
+  forge: GatedForge,
 ): Promise<readonly ChangedFile[]> {
   const { repository, sha: head, signal } = toolContext;
   if (head === undefined || head === base) return [];

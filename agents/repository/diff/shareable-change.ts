@@ -1,9 +1,10 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isNewHead } from '#roles/policy/forges/forges.ts';
 import { parseReviewCommand } from '#roles/policy/review.ts';
-import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import type { ShareableChange } from '#roles/ports/forge/shareable-change.ts';
 import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import type { GatedFile } from '../../context/gate/gate-changes.ts';
 import type { ReviewSettingsSource } from '../../context/settings/repository-settings.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
@@ -85,7 +86,7 @@ export async function loadShareableChange(
 async function refreshEvent(
   event: MeshEvent,
   labels: readonly string[],
-  forge: Forge,
+  forge: SealedForge,
   signal: AbortSignal,
 ): Promise<MeshEvent> {
   const { issue } = event.data;

@@ -1,6 +1,7 @@
 import type { UnjudgedCause } from '#protocols/work/incomplete.ts';
-import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { isKnownLockFile } from '#roles/text/diff/lock-sources.ts';
+import type { GatedForge } from '../../context/gate/forge-methods.ts';
 import { isFromFork, isHarmless, judgeLockFiles } from '../../context/task/fork-files.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
@@ -26,7 +27,7 @@ interface UnjudgedFiles {
  * Finds the files of a whole pull request for which neither a model nor a fixed rule can vouch, and that its author
  * may not leave unread (W12).
  */
-export async function listUnjudgedFiles(toolContext: ToolContext, forge: Forge): Promise<UnjudgedFiles> {
+export async function listUnjudgedFiles(toolContext: ToolContext, forge: GatedForge): Promise<UnjudgedFiles> {
   const { all, reviewed } = await fetchChange(toolContext, forge);
   const of = all.length;
   const isRead = (file: ChangedFile) => findSkipReason(file) === undefined && !isKnownLockFile(file.path);

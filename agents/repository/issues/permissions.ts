@@ -1,6 +1,6 @@
 import type { Permission } from '#protocols/repositories/permission.ts';
 import { isTrustedAssociation } from '#roles/policy/trust.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 
 /** Few issues have comments by more people without a trusted association. */
 const MAX_LOOKUPS = 30;
@@ -18,7 +18,7 @@ interface Commenter {
 export async function fetchPermissions(
   commenters: readonly Commenter[],
   repository: string,
-  forge: Pick<Forge, 'permission'>,
+  forge: Pick<SealedForge, 'permission'>,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Permission>> {
   const people = commenters.filter(({ author, isBot }) => !isBot && author !== '');

@@ -3,12 +3,13 @@ import { runWithTimeout } from '#lib/timeout.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import type { Judgement, Verdict } from '#protocols/work/verdicts.ts';
-import type { ChangedFile, CommitRange, Forge, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { ChangedFile, CommitRange, IssueRef } from '#roles/ports/forge/forge.ts';
 import type { Model, OutputFormat, Spender } from '#roles/ports/models/model.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Templates } from '#roles/ports/templates.ts';
 import { isPathReadable } from '#roles/text/patterns/selection.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { gateForge } from '../../context/gate/gate-forge.ts';
 import { loadAddedExclusions } from '../../context/settings/added-exclusions.ts';
 import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
@@ -36,7 +37,7 @@ export interface CheckInput extends IssueRef {
 }
 
 export interface CheckParts {
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly model: Model;
   readonly templates: Templates;
   readonly redact: Redact;

@@ -1,6 +1,6 @@
 import type { ParsedRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
 import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
-import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import type { ChangedPath } from '../../context/gate/list-paths.ts';
 import {
   changesSettings,
   fetchSettingsFile,
@@ -13,7 +13,7 @@ interface HeadSource extends SettingsFileSource {
   /** Of the default branch. */
   loadSettings(): Promise<ParsedRepositorySettings>;
   /** Undefined if the forge does not list them all. */
-  loadFiles(): Promise<readonly ChangedFile[] | undefined>;
+  loadFiles(): Promise<readonly ChangedPath[] | undefined>;
 }
 
 /** Returns the name of the settings file if a pull request adds a mistake to it. One that only leaves a mistake passes. */

@@ -6,6 +6,7 @@ import type { SetHistory } from '#roles/ports/applied-definitions.ts';
 import { KEY_SEPARATOR, tableKey } from '#roles/ports/store/tables.ts';
 import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
+import { listChangedPaths } from '../../context/gate/list-paths.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { loadPushers } from '../../repository/diff/pushers.ts';
 import { getHeadOverride, type Override } from '../overrides/overrides.ts';
@@ -130,7 +131,7 @@ async function gatherEvidence(
   const at = { repository: event.repository, number: getSubjectNumber(subject) };
   const loadFiles = async () => {
     const commits = { base: (await forge.pullRequest(at, signal)).base.sha, head };
-    const files = await unlessRefused(forge.changedFiles({ ...at, commits }, signal), signal);
+    const files = await unlessRefused(listChangedPaths({ ...at, commits }, forge, signal), signal);
     return files?.cut === false ? files.items : undefined;
   };
   const loadExclusions = async () => {

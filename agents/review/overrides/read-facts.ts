@@ -2,10 +2,11 @@ import { parseRemarkId } from '#protocols/effects/marker.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { OverrideFacts } from '#protocols/work/override.ts';
-import type { Forge, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
 import type { ReviewThreads } from '#roles/ports/forge/review-threads.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { readPublished } from '../publishing/published.ts';
 import { loadPullRecords } from '../pull-records.ts';
 import { hasId } from '../remarks/remarks.ts';
@@ -14,7 +15,7 @@ import { getSubjectNumber } from '../tables/pulls.ts';
 import { listOverrideCommands } from './override.ts';
 
 export interface OverrideReaderParts extends EventHistoryParts {
-  readonly forge: Pick<Forge, 'pullRequest' | 'commits' | 'reviewComments' | 'rewrites'>;
+  readonly forge: Pick<SealedForge, 'pullRequest' | 'commits' | 'reviewComments' | 'rewrites'>;
   readonly threads?: ReviewThreads;
   readonly redact: Redact;
 }

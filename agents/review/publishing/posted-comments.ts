@@ -2,25 +2,22 @@ import { sharedKey } from '#protocols/effects/effects.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isResumedReview, listNamedSpecialists, parseReviewRetry } from '#roles/policy/review.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
-import type { ChangedFile, Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { ReviewThread } from '#roles/ports/forge/review-threads.ts';
-import { findCommentableLines } from '#roles/text/diff/lines.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
-import { unlessRefused } from '../../context/task/unless-refused.ts';
-import type { ReadFile } from '../../repository/file-reader.ts';
-import { createFileReader } from '../../repository/file-reader.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import type { PullRecords } from '../pull-records.ts';
 import type { RecordedEffect } from '../queries/history.ts';
 import { selectProof } from '../remarks/proofs.ts';
 import { hasId, isOpenRemark, type Remark } from '../remarks/remarks.ts';
-import { mapRemarkLine } from '../remarks/repeats.ts';
+import type { ChangeLines } from './change-lines.ts';
+import { loadChangeLines } from './change-lines.ts';
 import type { RemarkAtForge, ReviewPlan } from './plan.ts';
-import { type SuggestionSource, validateSuggestion } from './suggestion.ts';
 
 export interface ForgeState {
   readonly pull: ForgePullRequest;
   readonly threads: readonly ReviewThread[];
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly syntax?: Syntax;
   readonly redact: Redact;
   readonly signal: AbortSignal;
@@ -53,10 +50,7 @@ export async function withForgeState(
   if (remarks.length === 0) return [];
   const commits = { base: pull.base.sha, head: pull.head.sha };
   // Without the diff, remarks appear in the summary alone.
-  const changed = await unlessRefused(forge.changedFiles({ ...pull, commits }, signal), signal);
-  const files = new Map(changed?.items.map((file) => [file.path, file]));
-  const read = createFileReader({ forge, repository: pull.repository, signal });
-  const source = { head: pull.head.sha, files: changed?.items ?? [], read, syntax, redact };
+  const lines = await loadChangeLines({ ...pull, commits }, { forge, syntax, redact, signal });
   const result: RemarkAtForge[] = [];
   for (const remark of remarks) {
     const thread = threads.find((each) => hasId(remark, each.remark));
@@ -64,38 +58,23 @@ export async function withForgeState(
       ...remark,
       posted:
         findPosting(written, remark) ?? (thread && 'on its line') ?? (remark.isRestored ? 'in its text' : undefined),
-      isInChange: remark.path !== undefined && files.has(remark.path),
+      isInChange: remark.path !== undefined && lines.hasFile(remark.path),
       ...(isOpenRemark(remark) && thread?.isResolved && { isResolvedByNobody: true }),
       thread: thread?.isResolved === false ? thread.id : undefined,
-      lineNow: isOpenRemark(remark) ? await findCommentLine(remark, files, pull.head.sha, read) : undefined,
+      lineNow: isOpenRemark(remark) ? await lines.findCommentLine(remark) : undefined,
       proof: selectProof(remark, proofs),
     };
     const needsFix = validatesPosted || current.posted !== 'on its line';
-    result.push(needsFix ? await withSuggestion(current, source) : current);
+    result.push(needsFix ? await withSuggestion(current, lines) : current);
   }
   return result;
 }
 
-async function withSuggestion(remark: RemarkAtForge, source: SuggestionSource): Promise<RemarkAtForge> {
+async function withSuggestion(remark: RemarkAtForge, lines: ChangeLines): Promise<RemarkAtForge> {
   if (remark.fix === undefined || !isOpenRemark(remark)) return remark;
-  const suggestion = await validateSuggestion(remark, source);
+  const suggestion = await lines.validateFix(remark);
   if (suggestion === 'useless') return { ...remark, fix: undefined };
   return suggestion === 'unverified' ? remark : { ...remark, suggestion };
-}
-
-/** Returns the line for a comment on a remark. GitHub rejects comments on lines outside the diff. */
-async function findCommentLine(
-  { path, line, head }: Remark,
-  files: ReadonlyMap<string, ChangedFile>,
-  currentHead: string,
-  read: ReadFile,
-): Promise<number | undefined> {
-  const file = path === undefined ? undefined : files.get(path);
-  if (path === undefined || line === undefined || file === undefined) return undefined;
-  const mapping = await mapRemarkLine(currentHead, { path, line, head }, read);
-  return mapping?.isSame === true && findCommentableLines(file.patch ?? '').has(mapping.from)
-    ? mapping.from
-    : undefined;
 }
 
 /** Encodes the remarks that a review contains: their ids, with a `+` before those in its text. */

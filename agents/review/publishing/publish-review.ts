@@ -11,10 +11,11 @@ import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts'
 import { formatCause } from '#protocols/work/incomplete.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
 import type { Effect, EffectResult, EffectService } from '#roles/ports/effects.ts';
-import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '#roles/ports/forge/review-threads.ts';
 import { withCurrentName } from '#roles/replica/tables/connections.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../../context/markdown/incomplete.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
@@ -57,7 +58,7 @@ export interface PublishReviewParts extends OutcomeParts, Pick<RecordedCheckPart
   /** Without it, code fixes are shown as plain code instead of suggested changes. */
   readonly syntax?: Syntax;
   readonly service: EffectService;
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly reviewDefaults: ReviewDefaults;
   readonly threads?: ReviewThreads;
   /** Only for the settings: the pull request and its threads guard the writes. */
@@ -361,7 +362,7 @@ async function concludeAbandonedChecks({ subject, at, head, facts, recorded, per
 async function writeCorrectedChecks(
   { subject, at, head, facts, recorded, perform }: Publication,
   remarks: readonly RemarkAtForge[],
-  forge: Forge,
+  forge: SealedForge,
   signal: AbortSignal,
 ): Promise<void> {
   const target = { repository: at.repository, sha: head };

@@ -7,9 +7,9 @@ import type { Manifest } from '#protocols/manifest.ts';
 import { matchesRule, toOpening } from '#roles/policy/definitions/rule.ts';
 import { getTrustLevel } from '#roles/policy/trust.ts';
 import type { SetHistory } from '#roles/ports/applied-definitions.ts';
-import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { isPathSelected } from '#roles/text/patterns/selection.ts';
+import type { ChangedPath } from '../../context/gate/list-paths.ts';
 import { loadFirstEvent } from './history.ts';
 import type { HeadReview } from './review-state.ts';
 
@@ -47,7 +47,7 @@ export async function loadMissedReviewers(
 }
 
 /** Omits the reviewers that would have skipped the change. @param files undefined if unknown */
-export function selectApplicable(missed: MissedReviewers, files?: readonly ChangedFile[]): MissedReviewers | undefined {
+export function selectApplicable(missed: MissedReviewers, files?: readonly ChangedPath[]): MissedReviewers | undefined {
   const paths = files?.flatMap(({ path, previousPath = path }) => [path, previousPath]);
   const generals = missed.generals.filter(
     ({ appliesTo }) => !appliesTo || !paths || paths.some((path) => isPathSelected(appliesTo.paths, path)),

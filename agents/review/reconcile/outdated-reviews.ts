@@ -3,9 +3,9 @@ import type { ParsedRepositorySettings } from '#protocols/repositories/read-repo
 import { SETTLE_MS } from '#roles/aggregator/poll/thread-poll.ts';
 import type { AppliedDefinitions, SetHistory } from '#roles/ports/applied-definitions.ts';
 import type { ThreadState } from '#roles/ports/forge/feed.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { loadPushers } from '../../repository/diff/pushers.ts';
 import type { ReviewedPull, ReviewSettings } from '../../repository/diff/review-scope.ts';
 import { isExcludingSetting } from '../../repository/diff/review-scope.ts';
@@ -21,7 +21,7 @@ import type { RetriedTask } from '../queries/review-retry.ts';
 import type { HeadReview } from '../queries/review-state.ts';
 
 export interface OutdatedReviewParts extends EventHistoryParts {
-  readonly forge: Pick<Forge, 'pullRequest' | 'pushers' | 'commits'>;
+  readonly forge: Pick<SealedForge, 'pullRequest' | 'pushers' | 'commits'>;
   readonly sets?: Pick<AppliedDefinitions, 'current'> & SetHistory;
   readonly roster: Pick<Roster, 'members'>;
   readonly signal: AbortSignal;

@@ -1,5 +1,6 @@
 import type { GenerationState } from '#protocols/records/agent-records.ts';
 import { lookupDevelopedPull, type PullCandidate } from '#roles/replica/tables/developed-pulls.ts';
+import { listChangedPaths } from '../../context/gate/list-paths.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { buildGeneration } from '../../develop/developer/publish.ts';
 import { createDeveloperState } from '../../develop/developer/state.ts';
@@ -51,8 +52,8 @@ async function listChangedFiles(
   { event: { repository }, signal }: RunTaskContext,
   { forge }: DevelopmentParts,
 ): Promise<Pick<Generation, 'filesChanged' | 'testsGenerated'>> {
-  const changed = await forge?.compare({ repository, base, head: sha }, signal);
-  const paths = changed?.files.items.map(({ path }) => path) ?? [];
+  const changed = forge && (await listChangedPaths({ repository, base, head: sha }, forge, signal));
+  const paths = changed?.items.map(({ path }) => path) ?? [];
   const isTest = (path: string) => classifyPath(path).has('test');
   return { filesChanged: paths.filter((path) => !isTest(path)), testsGenerated: paths.filter(isTest) };
 }

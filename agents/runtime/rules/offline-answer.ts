@@ -4,6 +4,7 @@ import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import type { Listing } from '#roles/ports/forge/forge.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
+import type { GatedForge, SealedForge } from '../../context/gate/forge-methods.ts';
 import { bypassGate } from '../../context/gate/gate-forge.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
@@ -110,8 +111,9 @@ async function scanChange(step: StepContext): Promise<Scan> {
   // Whether that leaves the review undone depends on the other nodes, which the workflow knows.
   if (forge === undefined)
     return { summary: 'fixed rules did not read the diff, because this node has no forge credential', findings: [] };
-  // The rules must see a committed key to report it. Their findings quote none.
-  const change = await unlessRefused(loadChange(step, bypassGate(forge), topics), signal);
+  // The rules must see a committed key to report it, so the raw forge replaces the gated one. Their findings quote none.
+  const raw: SealedForge = bypassGate(forge);
+  const change = await unlessRefused(loadChange(step, raw as GatedForge, topics), signal);
   if (change === undefined)
     return { summary: 'fixed rules could not read the diff', findings: [], coverage: markNotDone('diff') };
   const findings = (await findFacts(change, topics)).map(maskFact);
@@ -140,7 +142,7 @@ function maskFact({ title, detail, ...rest }: LineFinding): LineFinding {
 /** If the forge refuses the tree or a file, the rules that need only the diff still run. */
 async function loadChange(
   { task, toolContext }: StepContext,
-  forge: NonNullable<StepContext['toolContext']['forge']>,
+  forge: GatedForge,
   topics: readonly FactTopic[],
 ): Promise<ChangeUnderReview & { readonly isCut: boolean; readonly lacksContext: boolean }> {
   const { repository, ref, signal } = toolContext;

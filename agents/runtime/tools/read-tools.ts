@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import { truncate } from '#lib/truncate.ts';
 import { compareText } from '#protocols/ids.ts';
-import type { Forge, ForgeCheck, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { ForgeCheck, IssueRef } from '#roles/ports/forge/forge.ts';
 import { cleanJson } from '#roles/text/markdown/untrusted.ts';
+import type { GatedForge } from '../../context/gate/forge-methods.ts';
 import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 import { defineTool, type TextResult, type Tool } from '../../context/tools/tool.ts';
@@ -26,7 +27,7 @@ export const NO_ISSUE_REFUSAL: ToolRefusal = { refusal: 'This event is not about
 export function defineReadTool<A>(
   description: string,
   schema: z.ZodType<A>,
-  read: (args: A, toolContext: ToolContext, forge: Forge) => Promise<string | TextResult | ToolRefusal>,
+  read: (args: A, toolContext: ToolContext, forge: GatedForge) => Promise<string | TextResult | ToolRefusal>,
 ): Tool {
   return defineTool({
     access: 'read',
@@ -66,7 +67,7 @@ export const READ_COMMENTS = defineReadTool(
 export async function readComments(
   issueRef: IssueRef,
   toolContext: ToolContext,
-  forge: Forge,
+  forge: GatedForge,
   isReadable: (path: string) => boolean = () => true,
 ): Promise<string> {
   const { all, isCut, hasExcluded } = await loadComments(issueRef, toolContext, forge, isReadable);
@@ -86,7 +87,7 @@ export async function readComments(
 export async function loadComments(
   issueRef: IssueRef,
   toolContext: ToolContext,
-  forge: Forge,
+  forge: GatedForge,
   isReadable: (path: string) => boolean,
 ) {
   const below = await forge.comments(issueRef, toolContext.signal);

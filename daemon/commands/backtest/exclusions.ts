@@ -34,9 +34,9 @@ export class Exclusions {
     defaults: readonly string[],
     signal: AbortSignal,
   ): Promise<Exclusions> {
-    const { settings, problems, lacksExclusions } = await readSettings(checkout, tip, signal);
+    const { settings, problems, lacksExclusions } = await readSettings(checkout, tip);
     if (lacksExclusions) throw unknownExclusions('HEAD', problems.join('; '), 'Fix .mindmesh.yaml and commit it.');
-    const working = await readSettings(checkout, undefined, signal);
+    const working = await readSettings(checkout, undefined);
     if (working.lacksExclusions)
       throw unknownExclusions('the working tree', working.problems.join('; '), 'Fix .mindmesh.yaml.');
     const excluded = defaults.filter((pattern) => pattern.startsWith('!'));
@@ -53,7 +53,7 @@ export class Exclusions {
   /** @throws MeshError `exclusions-unknown`, `git-failed` */
   async apply({ base, commit }: Change): Promise<VisibleChange> {
     const refuse = (problem: string) => unknownExclusions(commit.slice(0, 10), problem, 'Backtest other fixes.');
-    const { settings, problems, lacksExclusions } = await readSettings(this.#checkout, base, this.#signal);
+    const { settings, problems, lacksExclusions } = await readSettings(this.#checkout, base);
     if (lacksExclusions) throw refuse(problems.join('; '));
     const { items } = await diffCommits(this.#checkout, { base, head: commit }, this.#signal);
     const exclusions = this.#today.flat().filter((pattern) => pattern.startsWith('!'));

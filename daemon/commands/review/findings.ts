@@ -1,3 +1,5 @@
+import type { SealedForge } from '#agents/context/gate/forge-methods.ts';
+import { gateForge } from '#agents/context/gate/gate-forge.ts';
 import { loadSettingsWithProblems } from '#agents/context/settings/repository-settings.ts';
 import type { HandlerParts } from '#agents/handlers.ts';
 import type { ReadFile } from '#agents/repository/file-reader.ts';
@@ -13,9 +15,8 @@ import { isOpenRemark } from '#agents/review/remarks/remarks.ts';
 import { collectAllRemarks } from '#agents/review/remarks/restore-remarks.ts';
 import type { ReviewFinding } from '#protocols/api/review.ts';
 import type { MeshEvent, Severity } from '#protocols/events/event.ts';
-import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { quoteLines } from '#roles/text/diff/quote-lines.ts';
-import { maskKeys } from '#roles/text/secrets/mask-keys.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 
 export interface FindingsSource {
@@ -45,7 +46,7 @@ export interface CollectedFindings {
 /** Merges and checks what the generals have recorded, and validates its fixes, as the publisher does. */
 export async function collectFindings(
   { pull, event, signal, failOn, onCheck }: FindingsSource,
-  parts: HandlerParts & { readonly forge: Forge },
+  parts: HandlerParts & { readonly forge: SealedForge },
 ): Promise<CollectedFindings> {
   const { forge, syntax, redact, reviewDefaults } = parts;
   const { repository, number, base, head } = pull;
@@ -67,7 +68,8 @@ export async function collectFindings(
   const { recorded, remarks } = isChecked ? await load() : unchecked;
   const allowed = { comment: true, review: true, check: false, verdicts: false };
   const { open } = planReview({ remarks, settings, allowed, isReviewed: false, hasPublished: false });
-  const read = createFileReader({ forge, repository, signal });
+  // The user sees the lines of excluded files too, but no keys.
+  const read = createFileReader({ forge: gateForge(forge, async () => []), repository, signal });
   const findings: ReviewFinding[] = [];
   const sorted = open.toSorted(bySeverityAndPlace);
   for (const remark of sorted) findings.push(await toFinding(remark, head.sha, read, redact));
@@ -85,9 +87,7 @@ async function toFinding(remark: RemarkAtForge, head: string, read: ReadFile, re
   const line = suggestion?.from ?? remark.lineNow ?? (remark.head === head ? remark.line : undefined);
   const text = path !== undefined && line !== undefined && isInChange ? await read({ path, ref: head }) : undefined;
   const code =
-    text !== undefined && line !== undefined
-      ? quoteLines(redact(maskKeys(path ?? '', text)), line, suggestion?.to ?? line)
-      : undefined;
+    text !== undefined && line !== undefined ? quoteLines(redact(text), line, suggestion?.to ?? line) : undefined;
   return {
     id,
     kind: remark.isWish ? 'test' : 'defect',

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
+import type { SealedGit } from '#agents/context/gate/gate-git.ts';
 import { CodeServer } from '#agents/investigate/code/server.ts';
 import { CodeSources } from '#agents/investigate/code/sources.ts';
-import type { GitReader } from '#roles/ports/code/git-reader.ts';
 import { GitOwnCommits } from '../../adapters/git/diffs/git-own-commits.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { listCandidates } from './connected.ts';
 
 /** Gives investigations the code that this node or another serves. Must be called before the mesh starts. */
-export function composeCodeSources(config: Config, core: Core, git: GitReader | undefined): CodeSources {
+export function composeCodeSources(config: Config, core: Core, git: SealedGit | undefined): CodeSources {
   const { card: self, platform, mesh, roster, replica, store, runtime, identity, redact } = core;
   const { client } = platform;
   const parts = { self, mesh, roster, runtime, identity };

@@ -58,7 +58,7 @@ function createSelector<T>(parts: ByHost<T>): Select<T> {
   };
 }
 
-function joinForges(of: Select<Forge>): Required<Forge> {
+function joinForges(of: Select<Forge>): Required<Omit<Forge, 'isGated'>> {
   return {
     pullRequest: async (at, signal) => of(at.repository).pullRequest(at, signal),
     changedFiles: async (at, signal) => of(at.repository).changedFiles(at, signal),

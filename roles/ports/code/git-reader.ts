@@ -5,6 +5,8 @@ import type { Listing } from '../forge/forge.ts';
  * limit, or `workspace-full`.
  */
 export interface GitReader {
+  /** Keeps a reader behind the gate, which hides files, from being used as this one (T17). */
+  readonly isGated?: never;
   /** Returns the matching lines of text files, by path and line. */
   grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult>;
   /** Returns texts by path, without files that are missing, binary or too large. Earlier paths are read first. */

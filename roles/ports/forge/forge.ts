@@ -7,6 +7,8 @@ import type { CommitFilter, DatedCommit, Tag, Thread, ThreadFilter } from './act
  * (roles/ports/effects.ts). All texts are untrusted. Methods throw a `MeshError` with a category.
  */
 export interface Forge {
+  /** Keeps a forge behind the gate, which hides files, from being used as this one (T17). */
+  readonly isGated?: never;
   pullRequest(ref: IssueRef, signal: AbortSignal): Promise<ForgePullRequest>;
   /**
    * Returns the files that a pull request changes. With `commits` that is the diff `base...head` of exactly those shas,

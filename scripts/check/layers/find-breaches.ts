@@ -9,6 +9,7 @@ export const BreachKind = {
   index: 'is an index file: import the file that holds the thing',
   computed: 'imports what is only known at run time',
   direction: 'may not import this part',
+  restricted: 'may not read a repository past the gate: use the forge or git of a ToolContext',
   form: "must name another top-level directory as in '#roles/ports/runtime.ts', and its own by a relative path",
   builtin: 'may not import this part of Node: it comes through roles/ports/',
   homeless: 'imports a package that has no home in scripts/check/layers/rules.ts',
@@ -35,6 +36,7 @@ export function findBreaches(files: readonly SourceFile[], rules: LayerRules): B
     return [
       ...checkName(source),
       ...checkImports(source, room, rules),
+      ...checkRestricted(source, rules),
       ...checkAmbient(source, rules),
       ...checkForgeWords(source, rules),
     ];
@@ -71,6 +73,15 @@ function checkImports({ file, imports }: SourceFile, room: Room, rules: LayerRul
     const kind = specifier === undefined ? judgeComputed(file, rules) : judgeImport(file, specifier, room, rules);
     return kind === undefined ? [] : [{ kind, file, line, what: specifier ?? 'import(…)' }];
   });
+}
+
+function checkRestricted({ file, imports }: SourceFile, { restricted }: LayerRules): Breach[] {
+  return imports.flatMap(({ specifier = '', names, line }) =>
+    restricted
+      .filter((each) => each.file === resolveImport(file, specifier) && !isUnder(file, each.importers))
+      .flatMap((each) => each.names.filter((name) => names?.includes(name) ?? true))
+      .map((name): Breach => ({ kind: 'restricted', file, line, what: name })),
+  );
 }
 
 function judgeComputed(file: string, rules: LayerRules): Breach['kind'] | undefined {

@@ -14,6 +14,8 @@ export interface SourceFile {
 interface Import {
   /** The text between the quotes; undefined if it is computed at run time. */
   readonly specifier: string | undefined;
+  /** The exports that it takes; undefined if it can reach all of them. */
+  readonly names?: readonly string[];
   readonly line: number;
 }
 
@@ -49,7 +51,7 @@ export function readSource(file: string, text: string): SourceFile {
   const members = new Set<ESTree.Node>();
 
   const addImport = (node: ESTree.Node, source: ESTree.Node | null | undefined) => {
-    if (source) imports.push({ specifier: readConstant(source), line: lineOf(node) });
+    if (source) imports.push({ specifier: readConstant(source), names: listNames(node), line: lineOf(node) });
   };
   const addAmbient = (node: ESTree.Node, name: string) => ambient.set(node.start, { text: name, line: lineOf(node) });
   const visitImport = (node: ESTree.Node & { readonly source: ESTree.Node | null }) => addImport(node, node.source);
@@ -83,6 +85,14 @@ export function readSource(file: string, text: string): SourceFile {
     TemplateElement: (node) => void literals.push({ text: node.value.raw, line: lineOf(node) }),
   }).visit(program);
   return { file, imports, ambient: [...ambient.values()], literals };
+}
+
+function listNames(node: ESTree.Node): string[] | undefined {
+  if (node.type !== 'ImportDeclaration' && node.type !== 'ExportNamedDeclaration') return undefined;
+  if (node.specifiers.some(({ type }) => type === 'ImportNamespaceSpecifier')) return undefined;
+  return node.specifiers
+    .map((each) => (each.type === 'ImportSpecifier' ? each.imported : each.local))
+    .map((name) => readConstant(name) ?? readName(name));
 }
 
 /** Returns the value of a string, or of a template without placeholders. */

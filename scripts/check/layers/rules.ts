@@ -11,12 +11,22 @@ export interface Room {
   readonly except?: readonly string[];
 }
 
+/** Exports of a file that only some files may import. */
+interface Restriction {
+  readonly file: string;
+  readonly names: readonly string[];
+  /** Prefixes of paths. */
+  readonly importers: readonly string[];
+}
+
 export interface LayerRules {
   readonly rooms: readonly Room[];
   /** The top-level directories of the source. Others import them by the names that `imports` in package.json gives. */
   readonly layers: readonly string[];
   /** Prefixes of the paths that every room may import. */
   readonly common: readonly string[];
+  /** The ways to read a repository past the gate (T17). */
+  readonly restricted: readonly Restriction[];
   /** Prefixes of the files that access time, chance and the outside world only through roles/ports/. */
   readonly pure: readonly string[];
   /** The modules of Node that they may import. */
@@ -93,6 +103,44 @@ const command = (path: string, more: readonly string[]): Room => ({
   path: `daemon/commands/cli/${path}`,
   imports: [...COMMAND, ...more],
 });
+
+const GATE = 'agents/context/gate/';
+/** These define, implement and connect the raw ports. Others cannot name their types, so no part can have one. */
+const PORT_OWNERS = [GATE, 'roles/ports/', 'daemon/', 'bench/', 'scripts/'];
+const PAST_THE_GATE: readonly Restriction[] = [
+  { file: 'roles/ports/forge/forge.ts', names: ['Forge'], importers: [...PORT_OWNERS, 'roles/aggregator/'] },
+  {
+    file: 'roles/ports/forge/platform.ts',
+    names: ['Platform', 'Platforms', 'PlatformClient'],
+    importers: [...PORT_OWNERS, 'operator/work/scheduled-repository.ts'],
+  },
+  { file: 'roles/ports/code/git-reader.ts', names: ['GitReader'], importers: PORT_OWNERS },
+  {
+    file: 'roles/ports/code/sources.ts',
+    names: ['Sources'],
+    // The index has only readable, masked files.
+    importers: [...PORT_OWNERS, 'agents/runtime/tools/code-search.ts'],
+  },
+  {
+    file: `${GATE}gate-forge.ts`,
+    names: ['bypassGate'],
+    importers: [
+      GATE,
+      // These read the files that decide what is excluded, masked or protected.
+      'agents/context/settings/',
+      'agents/context/task/key-mask.ts',
+      'agents/repository/briefing/rule-paths.ts',
+      'agents/runs/hidden-files.ts',
+      // These need exact bytes, to validate a suggestion and to append a test.
+      'agents/review/publishing/change-lines.ts',
+      'agents/develop/developer/fix/proven-tests.ts',
+      // The fixed rules must see a committed key.
+      'agents/runtime/rules/offline-answer.ts',
+      // It applies the file rules to logs.
+      'agents/develop/checks/failed-checks.ts',
+    ],
+  },
+];
 
 const GITHUB_CODES = Object.keys(ERRORS).filter((code) => code.startsWith('github-'));
 
@@ -223,6 +271,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'scripts/', imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'package.json'] },
   ],
   common: ['lib/'],
+  restricted: PAST_THE_GATE,
   pure: ['lib/', 'protocols/', 'roles/', 'agents/', 'operator/'],
   pureBuiltins: ['node:buffer', 'node:crypto', 'node:string_decoder'],
   homes: {

@@ -1,6 +1,6 @@
 import { hasCode } from '#protocols/errors.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { GatedForge } from '../../../context/gate/forge-methods.ts';
 import { followLinks } from '../../../context/settings/follow-links.ts';
 import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
@@ -58,7 +58,7 @@ export async function loadNestedGuidelines(
 async function loadRules(
   paths: readonly string[],
   toolContext: ToolContext,
-  forge: Forge,
+  forge: GatedForge,
 ): Promise<readonly BriefingDocument[]> {
   // The empty path selects the root guidelines, which apply even when no file is known yet.
   const { documents } = await loadGuidelines(['', ...paths], toolContext, forge);
@@ -68,7 +68,7 @@ async function loadRules(
 async function loadDocuments(
   { paths, opensPull }: BriefQuery,
   toolContext: ToolContext,
-  forge: Forge,
+  forge: GatedForge,
 ): Promise<readonly BriefingDocument[]> {
   const subjects = (await loadCommitConventions(toolContext)).subjects.slice(0, SHOWN_SUBJECTS);
   const text = toolContext.redact(cleanPlain(subjects.join('\n')).value);
@@ -84,7 +84,7 @@ async function loadDocuments(
   }
 }
 
-async function loadPullTemplate(toolContext: ToolContext, forge: Forge): Promise<readonly BriefingDocument[]> {
+async function loadPullTemplate(toolContext: ToolContext, forge: GatedForge): Promise<readonly BriefingDocument[]> {
   const { repository, branch: ref = 'HEAD', redact, signal } = toolContext;
   const tree = await unlessRefused(forge.paths({ repository, ref }, signal), signal);
   const isReadable = await createReadableFilter(toolContext);

@@ -1,4 +1,4 @@
-import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../../../context/gate/forge-methods.ts';
 import { loadRepositorySettings } from '../../../context/settings/repository-settings.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 
@@ -13,7 +13,7 @@ export interface CommitConventionsSource {
   readonly repository: string;
   /** The default branch, if the event names it. */
   readonly branch?: string;
-  readonly forge?: Forge;
+  readonly forge?: SealedForge;
   readonly signal: AbortSignal;
 }
 

@@ -1,11 +1,12 @@
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { type ApproverOptions, scopeApprovers } from '#roles/policy/approvers.ts';
 import { canWrite } from '#roles/policy/trust.ts';
-import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../../../context/gate/forge-methods.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 
 interface ObstacleParts {
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly approvers?: ApproverOptions;
 }
 

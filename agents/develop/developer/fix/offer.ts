@@ -1,12 +1,12 @@
 import { plural } from '#lib/plural.ts';
 import type { ReviewBody } from '#protocols/effects/effect-bodies.ts';
 import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
 import { renderBlocks, renderCode, renderCodeBlock, renderSuggestion } from '../../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { fetchChangedFiles } from '../../../repository/diff/changed-files.ts';
+import { createFileReader } from '../../../repository/file-reader.ts';
 import { performPlan } from '../../../review/default-workflow/publish.ts';
 import { type Suggestion, validateSuggestion } from '../../../review/publishing/suggestion.ts';
 import { findProtectionReason } from '../protected-paths.ts';
@@ -24,10 +24,10 @@ interface SortedSuggestions {
 }
 
 /** Posts one review with the suggestions that can be committed. @returns the reply that summarises them */
-export async function offerSuggestions(state: Answered, forge: Forge, step: StepContext): Promise<PullAnswer | Wait> {
+export async function offerSuggestions(state: Answered, step: StepContext): Promise<PullAnswer | Wait> {
   const { proposal, unread } = state.answer;
   const { redact } = step.toolContext;
-  const { valid, plain, dropped } = await sortSuggestions(state, forge, step);
+  const { valid, plain, dropped } = await sortSuggestions(state, step);
   const isWritten = valid.length > 0 && (await writeReview(valid, state, step));
   if (isWait(isWritten)) return isWritten;
   const asCode = [...(isWritten ? [] : valid.map(([proposed]) => proposed)), ...plain];
@@ -49,18 +49,10 @@ export async function offerSuggestions(state: Answered, forge: Forge, step: Step
   return { lead: sentences.filter(Boolean).join(' '), notes, details: joinBlocks(blocks) };
 }
 
-async function sortSuggestions(
-  { head, answer }: Answered,
-  forge: Forge,
-  step: StepContext,
-): Promise<SortedSuggestions> {
-  const { repository, redact, signal } = step.toolContext;
-  const read = async (at: { readonly path: string; readonly ref: string }) => {
-    const file = await unlessRefused(forge.file({ repository, ...at }, signal), signal);
-    return file === undefined || file.cut ? undefined : file.text;
-  };
-  const files = (await unlessRefused(fetchChangedFiles(step.toolContext, forge), signal))?.items ?? [];
-  const source = { head, files, read, syntax: step.parts.syntax, redact };
+async function sortSuggestions({ head, answer }: Answered, step: StepContext): Promise<SortedSuggestions> {
+  const { forge, redact, signal } = step.toolContext;
+  const files = (await unlessRefused(forge && fetchChangedFiles(step.toolContext, forge), signal))?.items ?? [];
+  const source = { head, files, read: createFileReader(step.toolContext), syntax: step.parts.syntax, redact };
   const valid: (readonly [Proposed, Suggestion])[] = [];
   const plain: Proposed[] = [];
   for (const proposed of answer.proposal.suggestions) {

@@ -3,6 +3,7 @@ import type { Proof } from '#protocols/work/proof.ts';
 import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { listSide, parseHunks } from '#roles/text/diff/hunks.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { bypassGate } from '../../../context/gate/gate-forge.ts';
 import { renderCode, renderCodeBlock } from '../../../context/markdown/outgoing.ts';
 import { createFileReader } from '../../../repository/file-reader.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
@@ -61,7 +62,7 @@ export async function addProvenTests(
   { signal }: AssignedTask,
   { forge, redact }: Pick<ReviewParts, 'forge' | 'redact'>,
 ): Promise<{ readonly changes: Change[]; readonly remarks: readonly Remark[] }> {
-  const read = createFileReader({ forge, repository, signal });
+  const read = createFileReader({ forge: bypassGate(forge), repository, signal });
   const files = new Map<string, string>();
   const remarks: Remark[] = [];
   for (const test of tests) {

@@ -165,7 +165,7 @@ async function suggest(state: State, fix: Fix): Promise<StepResult<State>> {
     const incomplete = { state: 'not-done', cause: proposed.cause, problem: proposed.reason } as const;
     return decline(`There are no suggestions, because ${formatCause(proposed)}.`, fix, { incomplete });
   }
-  const offered = await offerSuggestions({ ...state, answer }, fix.parts.forge, step);
+  const offered = await offerSuggestions({ ...state, answer }, step);
   if (isWait(offered)) return offered;
   const { model, usage, unread } = answer;
   const incomplete = unread > 0 && { incomplete: { state: 'partial', cause: 'size' } as const };

@@ -1,6 +1,7 @@
 import { sleep } from '#lib/sleep.ts';
-import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
+import type { SealedForge } from '../../../context/gate/forge-methods.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import type { ReviewFeedback } from './feedback.ts';
 
@@ -10,7 +11,7 @@ const POLL_DELAYS_MS = [500, 2_000, 5_000, 15_000];
 /** Returns the merge that a pull request needs because it conflicts with its base, or must not be behind it. */
 export async function findNeededMerge(
   pull: ForgePullRequest,
-  { forge, runtime }: { readonly forge: Forge; readonly runtime: Pick<Runtime, 'after'> },
+  { forge, runtime }: { readonly forge: SealedForge; readonly runtime: Pick<Runtime, 'after'> },
   signal: AbortSignal,
 ): Promise<ReviewFeedback['merge']> {
   const read = () => unlessRefused(forge.baseLag?.(pull, signal), signal);

@@ -1,6 +1,7 @@
 import { sumBy } from '#lib/sum.ts';
 import type { StepResult, Workflow } from '#roles/general/workflow/workflow.ts';
 import type { Workspace } from '#roles/ports/code/workspace.ts';
+import { listChangedPaths } from '../../../context/gate/list-paths.ts';
 import { renderCode } from '../../../context/markdown/outgoing.ts';
 import { createStepContext } from '../../../context/task/step-context.ts';
 import { hasConflictMarker } from '../../../repository/diff/merge-texts.ts';
@@ -81,8 +82,9 @@ async function mergeWithBase(
   const { event, signal } = work;
   const { head, tip, mergeBase } = review.merge;
   const commits = { base: mergeBase, head };
-  const changed = await parts.forge.changedFiles(
+  const changed = await listChangedPaths(
     { repository: event.repository, number: review.number, commits },
+    parts.forge,
     signal,
   );
   const paths = new Set(changed.items.flatMap(({ path, previousPath }) => [path, previousPath ?? path]));

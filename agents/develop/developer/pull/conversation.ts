@@ -3,7 +3,8 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { canCommentApprove, scopeApprovers } from '#roles/policy/approvers.ts';
 import { isAddressed, isOnlyCommands } from '#roles/policy/commands.ts';
 import { isReply } from '#roles/policy/review.ts';
-import type { Forge, ForgeComment, ForgePullRequest, ForgeReview } from '#roles/ports/forge/forge.ts';
+import type { ForgeComment, ForgePullRequest, ForgeReview } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../../../context/gate/forge-methods.ts';
 import { fitComments } from '../../../context/prompts/fit-comments.ts';
 import type { AgentParts } from '../../../context/task/agent-parts.ts';
 import { fetchPermissions } from '../../../repository/issues/permissions.ts';
@@ -11,7 +12,7 @@ import { isForDeveloper } from '../../../repository/issues/pull-feedback.ts';
 import type { Remark, ReviewFeedback } from './feedback.ts';
 
 export type PullConversation = Pick<ReviewFeedback, 'remarks' | 'talk' | 'omissions' | 'isInThreads'>;
-type ConversationParts = Pick<AgentParts, 'approvers' | 'redact'> & { readonly forge: Forge };
+type ConversationParts = Pick<AgentParts, 'approvers' | 'redact'> & { readonly forge: SealedForge };
 type Statement = ForgeComment | ForgeReview;
 
 const MAX_REMARKS = 50;

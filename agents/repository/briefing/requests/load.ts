@@ -1,8 +1,9 @@
 import { parseHops } from '#protocols/effects/marker.ts';
 import type { Permission } from '#protocols/repositories/permission.ts';
 import { type ApproverOptions, canApprove, canCommentApprove, scopeApprovers } from '#roles/policy/approvers.ts';
-import type { Forge, ForgeComment, ForgeReview, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { ForgeComment, ForgeReview, IssueRef } from '#roles/ports/forge/forge.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../../../context/gate/forge-methods.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { fetchPermissions } from '../../issues/permissions.ts';
 import { isRequest } from '../../issues/pull-feedback.ts';
@@ -12,7 +13,7 @@ import { formatRequests, NO_REQUESTS, type Request, type Requests } from './text
 type Statement = ForgeComment | ForgeReview;
 
 interface RequestParts {
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly approvers: ApproverOptions;
   readonly redact: Redact;
 }

@@ -5,10 +5,11 @@ import { canApprove } from '#roles/policy/approvers.ts';
 import { toMentionedLogin } from '#roles/policy/mentions.ts';
 import type { Question } from '#roles/policy/question.ts';
 import { canRequestReview } from '#roles/policy/review.ts';
-import type { Forge, ForgeComment, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { ForgeComment, IssueRef } from '#roles/ports/forge/forge.ts';
 import { getPermissionLookup } from '#roles/replica/queries/permissions.ts';
 import { cleanPlain, presentMarkdown } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../../../context/gate/forge-methods.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { loadDisputable } from './findings.ts';
@@ -34,7 +35,7 @@ export function deriveAnswerKey(subject: string, comment: number): EffectKey {
 /** Loads the context of a question from the forge, or returns why the question is not answered. */
 export async function openConversation(
   { comment, mentions, ...question }: Question,
-  { forge, ref }: { readonly forge: Forge; readonly ref: IssueRef },
+  { forge, ref }: { readonly forge: SealedForge; readonly ref: IssueRef },
   step: StepContext,
 ): Promise<OpenedConversation | { readonly skip: string }> {
   const { event, signal } = step.task;
@@ -113,7 +114,7 @@ function createOwnPredicate(login: string | undefined): (comment: ForgeComment) 
 }
 
 /** Called late, so that replies in other people's threads cost no request. Undefined if the user may not ask. */
-async function resolveStanding(forge: Forge, { task, parts }: StepContext): Promise<Standing | undefined> {
+async function resolveStanding(forge: SealedForge, { task, parts }: StepContext): Promise<Standing | undefined> {
   const { event, signal } = task;
   const { actor: login, repository, data } = event;
   // `approvers` loads our login in the background, and may not have it yet shortly after startup.

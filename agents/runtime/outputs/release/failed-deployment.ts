@@ -1,6 +1,7 @@
 import { plural } from '#lib/plural.ts';
 import { MAX_HOPS } from '#protocols/effects/marker.ts';
-import type { Forge, ForgePullRequest, Listing } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest, Listing } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../../../context/gate/forge-methods.ts';
 import { renderCode, renderInline } from '../../../context/markdown/outgoing.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { type Change, groupCommits, listCandidates } from '../../../repository/group-commits.ts';
@@ -72,7 +73,7 @@ export async function handleFailedDeployment(
 /** Lists the pull requests, and the commits without one, in `base..head`, newest first. */
 async function listChanges(
   { repository, ...range }: Readonly<Record<'repository' | 'base' | 'head', string>>,
-  forge: Forge,
+  forge: SealedForge,
   signal: AbortSignal,
 ): Promise<Listing<Change>> {
   const commits = await (await forge.activity?.({ repository }, signal))?.commits(range);

@@ -1,4 +1,5 @@
-import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { SealedForge } from '../../../context/gate/forge-methods.ts';
 
 /** A commit that the forge attributes to a merged pull request stands for that pull request. */
 export type ChangeName = { readonly pullRequest: number } | { readonly commit: string };
@@ -23,7 +24,7 @@ type FoundChange = Change | { readonly refusal: string };
 export async function findChange(
   repository: string,
   change: ChangeName,
-  forge: Forge,
+  forge: SealedForge,
   signal: AbortSignal,
 ): Promise<FoundChange> {
   if ('pullRequest' in change)
@@ -46,7 +47,7 @@ export async function findChange(
   return { id, name: id, title: found.message.split('\n', 1)[0] ?? '', branch, tip, before, commit };
 }
 
-async function findMerged(pull: ForgePullRequest, forge: Forge, signal: AbortSignal): Promise<FoundChange> {
+async function findMerged(pull: ForgePullRequest, forge: SealedForge, signal: AbortSignal): Promise<FoundChange> {
   const { repository, number, title, base, mergeSha: commit } = pull;
   const name = `#${number}`;
   if (!pull.merged || commit === undefined) return { refusal: `${name} is not merged, so there is nothing to revert.` };

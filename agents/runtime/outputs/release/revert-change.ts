@@ -5,8 +5,11 @@ import { hasCode, MeshError } from '#protocols/errors.ts';
 import { isPrivateRepository } from '#roles/policy/allowed-tools.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import type { Effect, EffectService } from '#roles/ports/effects.ts';
-import type { ChangedFile, Forge, Listing } from '#roles/ports/forge/forge.ts';
+import type { Listing } from '#roles/ports/forge/forge.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedForge } from '../../../context/gate/forge-methods.ts';
+import type { ChangedPath } from '../../../context/gate/list-paths.ts';
+import { listChangedPaths } from '../../../context/gate/list-paths.ts';
 import { defuse } from '../../../context/markdown/active-syntax.ts';
 import { renderCode, renderInline, truncateMarkdown } from '../../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
@@ -28,7 +31,7 @@ export interface RevertRequest {
 }
 
 export interface RevertParts {
-  readonly forge: Forge;
+  readonly forge: SealedForge;
   readonly effects: EffectService | undefined;
   /** The task that records the effects. Their keys do not depend on it. */
   readonly origin: Pick<Effect, 'eventId' | 'slot' | 'hops'>;
@@ -98,9 +101,9 @@ async function openRevert(
   const { id, name, branch: base, tip: parent, before, commit } = change;
   const head = `${REVERT_BRANCH_PREFIX}${id}`;
   const keyOf = (kind: Effect['kind']) => sharedKey(repository.toLowerCase(), `${head} ${kind}`);
-  const [own, { files }, isPrivate] = await Promise.all([
+  const [own, files, isPrivate] = await Promise.all([
     forge.ownIssues?.({ repository }, signal),
-    forge.compare({ repository, base: before, head: commit }, signal),
+    listChangedPaths({ repository, base: before, head: commit }, forge, signal),
     isPrivateRepository(forge, repository, signal),
   ]);
   const warnings = listWarnings(files, redact);
@@ -146,7 +149,7 @@ export function formatRevert(
   return { title: defuse(`Revert ${change.name}: ${title}`, 'commit'), text: defuse(text, 'commit') };
 }
 
-function listWarnings({ items, cut }: Listing<ChangedFile>, redact: Redact): readonly string[] {
+function listWarnings({ items, cut }: Listing<ChangedPath>, redact: Redact): readonly string[] {
   const [first, ...others] = items.filter(isMigration);
   if (first === undefined) return cut ? ['The change has too many files to check all of them for migrations.'] : [];
   const more = others.length === 0 ? '' : ` and ${others.length} more`;

@@ -1,4 +1,5 @@
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import type { ChangedPath } from '../../../context/gate/list-paths.ts';
 import { classifyPath } from '../paths.ts';
 import type { FactRule, LineFinding, NewLine } from './change.ts';
 
@@ -29,7 +30,7 @@ export const findMigrationFacts: FactRule = ({ files, paths = [] }, lines) => {
   return [...losses, { kind: 'test', severity: 'low', title, detail, where: first.path, line }];
 };
 
-export function isMigration({ path, status }: ChangedFile): boolean {
+export function isMigration({ path, status }: ChangedPath): boolean {
   return status === 'added' && MIGRATION.test(path) && !ROLLBACK.test(path) && !classifyPath(path).has('test');
 }
 

@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import { truncate } from '#lib/truncate.ts';
 import { DAY_MS } from '#protocols/time.ts';
-import type { ChangedFile, Forge, Listing, RepositoryActivity } from '#roles/ports/forge/forge.ts';
+import type { ChangedFile, Listing, RepositoryActivity } from '#roles/ports/forge/forge.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { GatedForge } from '../../../context/gate/forge-methods.ts';
 import { filterReadableFiles } from '../../../context/task/reviewed-paths.ts';
 import { getEventTime, type ToolContext } from '../../../context/task/tool-context.ts';
 import type { Tool } from '../../../context/tools/tool.ts';
@@ -29,7 +30,7 @@ export const TimeSchema = z
   .optional();
 
 export interface ActivityContext extends ToolContext {
-  readonly forge: Forge;
+  readonly forge: GatedForge;
   readonly activity: RepositoryActivity;
 }
 

@@ -58,11 +58,7 @@ export async function openCheckoutTarget(
     labels: [],
     url: '',
   };
-  const exclusions = await loadLocalExclusions(
-    checkout,
-    { baseTip, base: pull.base.sha, head: pull.head.sha },
-    parts.signal,
-  );
+  const exclusions = await loadLocalExclusions(checkout, { baseTip, base: pull.base.sha, head: pull.head.sha });
   const forge = new CheckoutForge(checkout, pull, baseTip, settingsText);
   const scratch = new LocalDirectory({ gitDir: checkout.scratch.gitDir });
   // The scratch repository has the commits, but no branches.

@@ -1,6 +1,6 @@
 import { lstat, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fetchSettingsFile } from '#agents/context/settings/repository-settings.ts';
+import { readSettingsFile } from '#agents/context/settings/repository-settings.ts';
 import type { ParsedRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
 import { DEFAULT_REPOSITORY_SETTINGS } from '#protocols/repositories/repository-settings.ts';
 import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
@@ -11,14 +11,10 @@ import type { Checkout } from './checkout.ts';
 import { MAX_FILE_BYTES, readCommitFile } from './checkout-forge.ts';
 
 /** Reads `.mindmesh.yaml` of a commit, or without one, of the working tree. */
-export async function readSettings(
-  checkout: Checkout,
-  sha: string | undefined,
-  signal: AbortSignal,
-): Promise<ParsedRepositorySettings> {
-  const file = ({ path }: { readonly path: string }) =>
+export async function readSettings(checkout: Checkout, sha: string | undefined): Promise<ParsedRepositorySettings> {
+  const file = (path: string) =>
     sha === undefined ? readWorkingFile(join(checkout.root, path)) : readCommitFile(checkout, sha, path);
-  const found = await fetchSettingsFile({ repository: '', forge: { file }, signal }, sha ?? '');
+  const found = await readSettingsFile(file);
   return found?.read ?? { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
 }
 
@@ -30,9 +26,8 @@ export async function readSettings(
 export async function loadLocalExclusions(
   checkout: Checkout,
   { baseTip, base, head }: CommitRange & { readonly baseTip: string },
-  signal: AbortSignal,
 ): Promise<ReviewLayer[]> {
-  const read = (sha?: string) => readSettings(checkout, sha, signal);
+  const read = (sha?: string) => readSettings(checkout, sha);
   const [applied, working] = await Promise.all([read(baseTip), read()]);
   // The review reports that itself, and reads nothing.
   if (applied.lacksExclusions) return [];

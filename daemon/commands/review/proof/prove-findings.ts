@@ -1,3 +1,4 @@
+import type { SealedForge } from '#agents/context/gate/forge-methods.ts';
 import { createStepContext, pinToHead } from '#agents/context/task/step-context.ts';
 import type { HandlerParts } from '#agents/handlers.ts';
 import type { ProofStep } from '#agents/proof/checkout.ts';
@@ -5,7 +6,7 @@ import { toClaim } from '#agents/proof/mesh/claim.ts';
 import { openProofWorkspace } from '#agents/proof/open-workspace.ts';
 import { abandonProof, advanceProof } from '#agents/proof/prove.ts';
 import { createProofState, type ProofState } from '#agents/proof/state.ts';
-import { createFileReader } from '#agents/repository/file-reader.ts';
+import { createRemarkFollower } from '#agents/review/publishing/change-lines.ts';
 import { loadProofs } from '#agents/review/queries/proofs.ts';
 import { selectProvable } from '#agents/review/remarks/proof-requests.ts';
 import { recordProof, selectProof } from '#agents/review/remarks/proofs.ts';
@@ -21,7 +22,7 @@ import { buildSlotId } from '#protocols/ids.ts';
 import type { Proof } from '#protocols/work/proof.ts';
 import { MAX_PROOFS } from '#roles/policy/proof.ts';
 import type { Workspaces } from '#roles/ports/code/workspace.ts';
-import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { WithWorkspaces } from './workspaces.ts';
 
 export interface ProofRun {
@@ -33,7 +34,7 @@ export interface ProofRun {
   readonly onProgress: LocalReviewProgress;
 }
 
-type ProofParts = HandlerParts & Pick<ProofStep['parts'], 'model' | 'syntax'> & { readonly forge: Forge };
+type ProofParts = HandlerParts & Pick<ProofStep['parts'], 'model' | 'syntax'> & { readonly forge: SealedForge };
 
 /**
  * Proves the most severe defects one after the other, and records each proof. Never throws, because the review must
@@ -67,13 +68,13 @@ async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run
   const unpinned = createStepContext(context, parts);
   const pinned = pinToHead(unpinned, { head: pull.head.sha, base: pull.base });
   onProgress(`Proving ${plural(remarks.length, 'defect')} in the sandbox; Ctrl-C shows the review at once`);
-  const read = createFileReader({ forge: parts.forge, repository: pull.repository, signal });
+  const follow = createRemarkFollower(pull.repository, { forge: parts.forge, signal });
   const judge = { ...task, subject: event.subject, general: DEVELOPER, actor: event.actor };
   let checks: ProofState['checks'];
   for (const [index, remark] of remarks.entries()) {
     const report = (text: string) => onProgress(`Proof ${index + 1} of ${remarks.length}: ${text}`);
     report(remark.title);
-    const claim = await toClaim(remark, pull.head.sha, read);
+    const claim = await toClaim(remark, pull.head.sha, follow);
     const spec = { key: event.id, branch: pull.head.ref, target: pull.base, focus: claim.path, onProgress: report };
     const workspace = await openProofWorkspace(workspaces, spec, pinned);
     const step = { ...pinned, parts: { ...unpinned.parts, workspace, pull, onProgress: report } };

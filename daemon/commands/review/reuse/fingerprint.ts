@@ -86,7 +86,8 @@ async function loadGuidance(inputs: ReviewInputs, parts: ReuseParts) {
     const key = JSON.stringify(paths);
     if (byPaths.has(key)) continue;
     const settings = await loadSettingsWithProblems(toolContext);
-    byPaths.set(key, [settings, await loadGuidelines(paths, toolContext, parts.forge, 'reviewer')]);
+    const { forge } = toolContext;
+    byPaths.set(key, [settings, forge && (await loadGuidelines(paths, toolContext, forge, 'reviewer'))]);
   }
   return [...byPaths];
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toFileRules } from '../../../../agents/context/gate/file-rules.ts';
 import { gateForge } from '../../../../agents/context/gate/gate-forge.ts';
-import { gateGit } from '../../../../agents/context/gate/gate-git.ts';
+import { listChangedPaths } from '../../../../agents/context/gate/list-paths.ts';
 import { loadAddedExclusions } from '../../../../agents/context/settings/added-exclusions.ts';
 import { loadKeyMask } from '../../../../agents/context/task/key-mask.ts';
 import { interdiff } from '../../../../agents/repository/diff/interdiff.ts';
@@ -38,10 +38,30 @@ test('gate / an excluded file does not exist, a key file is masked, and a named 
   assert.deepEqual([excluded?.patch, moved?.patch], [undefined, `@@ -0,0 +1 @@\n+A=${KEY_MASK}`]);
 });
 
+test('gate / only the methods that the table lets pass are on the gated forge (T17)', async () => {
+  const raw = Object.assign(new MemoryForge({ files: FILES }), {
+    blame: async () => FILES['private/a.ts'],
+    checkOutput: async () => ({ text: FILES['private/a.ts'], annotations: [] }),
+  });
+  const forge = gateForge(raw, loadPaths);
+  assert.deepEqual(
+    ['blame', 'checkOutput', 'baseLag', 'issue'].filter((name) => name in forge),
+    ['issue'],
+  );
+  assert.deepEqual(await forge.comments(at, signal), await raw.comments());
+});
+
+test('gate / a list of changed paths has the excluded ones, and no patch (T17)', async () => {
+  const forge = gateForge(new MemoryForge({ changed: [add('private/a.ts', 'x')] }), loadPaths);
+  assert.deepEqual((await listChangedPaths(at, forge, signal)).items, [
+    { path: 'private/a.ts', previousPath: undefined, status: 'added' },
+  ]);
+});
+
 test('gate / a search cannot guess a value (T17)', async () => {
   using checkout = new Checkout();
   checkout.commit(FILES);
-  const git = gateGit(checkout.toToolContext().git ?? assert.fail(), loadPaths);
+  const git = checkout.toToolContext({ reviewedPaths: loadPaths }).git ?? assert.fail();
   const search = async (pattern: string) =>
     (await git.grep({ ...at, pattern, syntax: 'fixed' }, signal)).items.map(({ text }) => text);
   assert.deepEqual(await search('NAME'), [`NAME=${KEY_MASK}`, 'NAME=shown']);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CodeQuotes } from '../../../../operator/results/code-quotes.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';
+import { MemoryForge } from '../../../fakes/memory-forge.ts';
 
 const FINDING = { severity: 'low', title: '', detail: '', state: 'open', line: 1, head: 'abc' } as const;
 
@@ -13,7 +14,11 @@ test('code of findings / is masked, read once and only within the repository; wh
     return { text: 'login("hunter2")', cut: false };
   };
   const redact = (text: string) => text.replace('hunter2', '***');
-  const quotes = new CodeQuotes({ forge: { file }, runtime: manualRuntime(), redact });
+  const quotes = new CodeQuotes({
+    forge: Object.assign(new MemoryForge({}), { file }),
+    runtime: manualRuntime(),
+    redact,
+  });
   const findings = ['a.js', 'a.js', 'down.js', '../../b/contents/c.js'].map((path) => ({
     ...FINDING,
     path,
@@ -27,7 +32,7 @@ test('code of findings / is masked, read once and only within the repository; wh
 });
 
 test('code of findings / a node without a credential reads the sample, and no other repository', async () => {
-  const sample = { repository: 'acme.example/shop', forge: { file: async () => ({ text: 'pay()', cut: false }) } };
+  const sample = { repository: 'acme.example/shop', forge: new MemoryForge({ files: { 'a.js': 'pay()' } }) };
   const quotes = new CodeQuotes({ forge: undefined, sample, runtime: manualRuntime(), redact: (text) => text });
   const findings = [{ ...FINDING, path: 'a.js', generals: [] }];
   assert.deepEqual((await quotes.attach(sample.repository, findings))[0]?.code?.lines, ['pay()']);

@@ -82,11 +82,11 @@ for (const { text, found } of ambientCases) {
   });
 }
 
-test('scripts / layers / read source / each import has its line', () => {
+test('scripts / layers / read source / each import has its line and its names', () => {
   const text = "import a from 'x';\n\nimport {\n  b,\n} from 'y';\n";
   assert.deepEqual(readSource('a.ts', text).imports, [
-    { specifier: 'x', line: 1 },
-    { specifier: 'y', line: 3 },
+    { specifier: 'x', names: ['a'], line: 1 },
+    { specifier: 'y', names: ['b'], line: 3 },
   ]);
 });
 

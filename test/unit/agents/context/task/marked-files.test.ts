@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { gateForge } from '../../../../../agents/context/gate/gate-forge.ts';
 import { MAX_HEADER_READS } from '../../../../../agents/context/task/marked-files.ts';
 import { listMarkExemptions } from '../../../../../agents/context/task/named-paths.ts';
 import { fetchChangedFiles, findSkipReason } from '../../../../../agents/repository/diff/changed-files.ts';
@@ -30,7 +31,7 @@ function createContext(base: Files, changed: readonly ChangedFile[], exemptions:
   const read = forge.file.bind(forge);
   forge.file = async (query: { path: string; ref?: string }) =>
     query.ref === context.commits.base ? read(query) : { text: `${GENERATED}* linguist-generated\n`, cut: false };
-  return { ...context, forge };
+  return { ...context, raw: forge, forge: gateForge(forge, async () => []) };
 }
 
 function selectRead(files: readonly ChangedFile[]): string[] {
@@ -115,7 +116,7 @@ test('marked files / everything is read unless all attributes could be read', as
   assert.deepEqual(await listRead(createContext(base, [USER, edit('api.go')])), []);
   for (const fault of faults) {
     const context = createContext(base, [USER, edit('api.go')]);
-    Object.assign(context.forge, fault);
+    Object.assign(context.raw, fault);
     assert.deepEqual(await listRead(context), [USER.path, 'api.go']);
   }
 });
@@ -123,11 +124,11 @@ test('marked files / everything is read unless all attributes could be read', as
 test('marked files / a small change costs one request, and a large one a bounded number', async () => {
   const small = createContext({}, [edit('a.go', { additions: 3 }), edit('README.md')]);
   await listRead(small);
-  assert.deepEqual(small.forge.asked, ['changedFiles', 'paths']);
+  assert.deepEqual(small.raw.asked, ['changedFiles', 'paths']);
   const many = Array.from({ length: 100 }, (_, i) => edit(`${i}/a.go`));
   const large = createContext({}, many);
   await listRead(large);
-  assert.equal(large.forge.asked.length, 2 + MAX_HEADER_READS);
+  assert.equal(large.raw.asked.length, 2 + MAX_HEADER_READS);
 });
 
 test('marked files / the patterns of a team name one, and those of a built-in general do not', async () => {
@@ -146,7 +147,7 @@ test('marked files / after a push, one that has lost its mark is read, and one t
     const context = createContext(MARK, []);
     const since = { ...context.commits, head: 'c'.repeat(40) };
     const list = <T>(items: readonly T[]) => ({ items, cut: false });
-    Object.assign(context.forge, {
+    Object.assign(context.raw, {
       changedFiles: async ({ commits }: { commits: CommitRange }) => list(commits === since ? [USER] : now),
       compare: async () => ({ commits: list([]), files: list(pushed) }),
     });

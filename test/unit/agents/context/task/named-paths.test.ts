@@ -21,7 +21,7 @@ const toFile = (path: string): ChangedFile => ({
 async function listRead(paths: readonly string[], lists: PatternLists, files: Record<string, string> = {}) {
   const context = createReadingContext({ files, changed: paths.map(toFile) }, { namingPatterns: async () => lists });
   const { items } = await fetchChangedFiles(context, context.forge);
-  return { read: items.filter((file) => !findSkipReason(file)).map(({ path }) => path), asked: context.forge.asked };
+  return { read: items.filter((file) => !findSkipReason(file)).map(({ path }) => path), asked: context.raw.asked };
 }
 
 const SKIPPED = [

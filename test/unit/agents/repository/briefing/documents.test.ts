@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { gateForge } from '../../../../../agents/context/gate/gate-forge.ts';
 import { formatDocuments, listTruncated } from '../../../../../agents/repository/briefing/document.ts';
 import { loadGuidelines } from '../../../../../agents/repository/briefing/guidelines.ts';
 import { findLinkedIssues, loadLinkedIssues } from '../../../../../agents/repository/briefing/linked-issues.ts';
@@ -59,7 +60,13 @@ function toToolContext(paths: readonly string[] = []) {
 async function rulesOf(files: Record<string, string>, changed: readonly string[], isCut = false) {
   const forge = new MemoryForge({ files });
   if (isCut) forge.paths = async () => ({ items: [], cut: true });
-  return (await loadGuidelines(changed, toToolContext(), forge)).documents.map(({ text }) => text.split('\n')[0]);
+  return (
+    await loadGuidelines(
+      changed,
+      toToolContext(),
+      gateForge(forge, async () => []),
+    )
+  ).documents.map(({ text }) => text.split('\n')[0]);
 }
 
 test('briefing / house rules / only those above a changed file, nearest first, each text once', async () => {
@@ -124,7 +131,7 @@ async function loadRules(
   const { documents, caveats } = await loadGuidelines(
     ['api/a.ts'],
     toToolContext(paths),
-    createLinkedForge(content),
+    gateForge(createLinkedForge(content), async () => paths),
     reader,
   );
   return { texts: documents.map(({ text }) => text), caveats };
@@ -204,7 +211,11 @@ test('briefing / linked issues / a denied issue is reported with the fix, and a 
   forge.issue = async ({ number }) => {
     throw new MeshError(number === 3 ? 'github-forbidden' : 'github-not-found', { request: 'GET', problem: 'no' });
   };
-  const { caveats } = await loadLinkedIssues('Fixes #3 with the colour #123456.', toToolContext(), forge);
+  const { caveats } = await loadLinkedIssues(
+    'Fixes #3 with the colour #123456.',
+    toToolContext(),
+    gateForge(forge, async () => []),
+  );
   assert.match(caveats.join('\n'), /^Cannot read the linked issue 3: .*`issues: read`.*$/);
 });
 

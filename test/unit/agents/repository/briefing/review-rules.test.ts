@@ -28,7 +28,7 @@ async function load(...given: Parameters<typeof createReadingContext>) {
   return {
     text: documents.map(({ text }) => text).join('\n'),
     caveats: caveats.join('\n'),
-    asked: context.forge.asked,
+    asked: context.raw.asked,
   };
 }
 

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { findBrokenSettings } from '../../../../../agents/review/merge-check/broken-settings.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { readRepositorySettings } from '../../../../../protocols/repositories/read-repository-settings.ts';
+import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 
 const FILE = '.mindmesh.yaml';
 const TYPO = 'reviews:\n  severity: hgih\n';
@@ -25,12 +26,12 @@ for (const { name, before = '', text, at = FILE, changed = at, fails } of CASES)
     const found = await findBrokenSettings({
       repository: 'acme/shop',
       head: 'a',
-      forge: {
-        file: async ({ path }) => {
+      forge: Object.assign(new MemoryForge({}), {
+        file: async ({ path }: { path: string }) => {
           if (text === undefined) throw new MeshError('not-allowed', { who: 'the token', action: 'read it' });
           return path === at ? { text, cut: false } : { text: '', cut: true, linksTo: at };
         },
-      },
+      }),
       signal: new AbortController().signal,
       loadSettings: async () => readRepositorySettings(before),
       loadFiles: async () =>

@@ -170,14 +170,14 @@ test('general / git tools / a line within a private key is not found, nor is a p
   const line = KEY.split('\n')[14] ?? '';
   checkout.commit({
     'key.pem': KEY,
-    'plus.pem': KEY.replace(line, `+${line.slice(1)}`),
+    'plus.txt': KEY.replace(line, `+${line.slice(1)}`),
     'app.yaml': 'password:\n  "hunter2-Zq81x"\n',
   });
   const toolContext = checkout.toToolContext();
   for (const pattern of [line.slice(1, 13), 'hunter'])
     assert.equal(await call('grep', { pattern }, toolContext), NO_TEXT);
   assert.match(unfence(await call('grep', { pattern: '"' }, toolContext)), /^app\.yaml:2: "\[[a-z ]+\]"$/);
-  const around = await call('grep', { pattern: '+', path: 'plus.pem', context: 1 }, toolContext);
+  const around = await call('grep', { pattern: '+', path: 'plus.txt', context: 1 }, toolContext);
   // A plus at the start of a line stays, because it may be the sign of a diff.
   assert.match(around, /^14- \+?\[a private key\]\n15: \+\[a private key\]$/m);
 });
@@ -247,11 +247,11 @@ test('general / git tools / a broken or catastrophic pattern is refused, and so 
   const toolContext = checkout.toToolContext();
   assert.match(await call('grep', { pattern: 'a(', regex: true }, toolContext), /^Refused: .*parenthes/);
   assert.match(await call('grep', { pattern: '^(a|aa)+$', regex: true }, toolContext), /^Refused: The read failed/);
-  assert.match(await call('grep', { pattern: 'a' }, { ...toolContext, git }), /^Refused: .*timed out after/);
+  assert.match(await call('grep', { pattern: 'a' }, checkout.toToolContext({ git })), /^Refused: .*timed out after/);
   assert.match(await call('grep', { pattern: 'a\nb' }, toolContext), /^Invalid: .*must be a single line/);
   assert.equal(await isUnreadable('grep', { pattern: 'a(', regex: true }, toolContext), false);
-  assert.equal(await isUnreadable('grep', { pattern: 'a' }, { ...toolContext, git }), true);
-  assert.equal(await isUnreadable('line_history', { path: 'a.txt' }, { ...toolContext, git }), true);
+  assert.equal(await isUnreadable('grep', { pattern: 'a' }, checkout.toToolContext({ git })), true);
+  assert.equal(await isUnreadable('line_history', { path: 'a.txt' }, checkout.toToolContext({ git })), true);
   assert.equal(await isUnreadable('line_history', { path: 'absent', line: 1 }, toolContext), false);
   assert.equal(await isUnreadable('line_history', { path: 'a.txt', line: 3_000 }, toolContext), false);
   assert.equal(await isUnreadable('grep', { pattern: 'a', path: 'absent' }, toolContext), false);
@@ -422,7 +422,11 @@ test('general / git tools / a file at the base is the one before the change, by 
   assert.match(await read('public.ts'), /^Refused: .*excluded/);
   const moved = new MemoryForge({ files: { 'new.ts': 'pushed since\n' }, changed: checkout.listChanges() });
   assert.match(
-    await call('read_file', { path: 'new.ts', base: true }, { ...toolContext, forge: moved }),
+    await call(
+      'read_file',
+      { path: 'new.ts', base: true },
+      checkout.toToolContext({ forge: moved, ...excluding('docs/**', '!private/**') }),
+    ),
     /is unavailable/,
   );
 });

@@ -12,6 +12,7 @@ import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { pushEvent } from '../../../../fakes/events.ts';
 import { createLinkedForge } from '../../../../fakes/linked-forge.ts';
 import { type ForgeContent, MemoryForge } from '../../../../fakes/memory-forge.ts';
+import { type ContextFields, gatePorts } from '../../../../support/gate-ports.ts';
 import { MADE_UP_SECRETS } from '../../../../support/made-up-secrets.ts';
 
 const SITE: Omit<ToolContext, 'forge'> = {
@@ -28,10 +29,10 @@ const SITE: Omit<ToolContext, 'forge'> = {
   signal: new AbortController().signal,
 };
 
-async function told(tool: BuiltInToolName, given: object, content: ForgeContent = {}, over: Partial<ToolContext> = {}) {
+async function told(tool: BuiltInToolName, given: object, content: ForgeContent = {}, over: ContextFields = {}) {
   const checked = TOOLS[tool].check(JSON.stringify(given));
   assert.ok(checked.ok, checked.ok ? '' : checked.problem);
-  const outcome = await checked.run({ ...SITE, forge: new MemoryForge(content), ...over });
+  const outcome = await checked.run({ ...SITE, ...gatePorts({ forge: new MemoryForge(content), ...over }) });
   return 'text' in outcome ? outcome.text : 'refusal' in outcome ? outcome.refusal : outcome.intent;
 }
 
@@ -283,7 +284,7 @@ test('general / read tools / reads checks, and the current state of an issue', a
   assert.match(await said('read_issue', {}, { pullRequest: { title: 'Now' } }), /"title": "Now"/);
 });
 
-const NOTHING: readonly { id: string; tool: BuiltInToolName; over: Partial<ToolContext>; says: RegExp }[] = [
+const NOTHING: readonly { id: string; tool: BuiltInToolName; over: ContextFields; says: RegExp }[] = [
   {
     id: 'an event without an issue or pull request',
     tool: 'read_issue',

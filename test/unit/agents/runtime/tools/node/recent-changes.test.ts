@@ -4,6 +4,7 @@ import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
 import type { Forge } from '../../../../../../roles/ports/forge/forge.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
 import { bootGeneral } from '../../../../../fakes/general-node.ts';
+import { gatePorts } from '../../../../../support/gate-ports.ts';
 import { callTool } from '../../../../../support/node-tools/call-tool.ts';
 
 const NOW = Date.parse('2026-01-02T12:00:00Z');
@@ -39,7 +40,7 @@ async function remember(events: readonly (readonly [number, MeshEvent])[], forge
     await replica.append({ at, type: 'event', event });
   }
   const node = { history: { journal: replica, tables: disk }, now: () => NOW };
-  return (given: object) => callTool('recent_changes', given, node, { forge: forge as Forge });
+  return (given: object) => callTool('recent_changes', given, node, gatePorts({ forge: forge as Forge }));
 }
 
 const TITLE = 'Switch the tariff cache off';
