@@ -73,7 +73,7 @@ const VARIANT_WORD = [
 /** The end of a name that tells one secret from its siblings: `_PROD`, `Prod`, `-eu-2`, `2`. Ignores case. */
 export const VARIANT = raw`(?:[_.-]?(?:${VARIANT_WORD}|v?\d{1,2}(?!\d))){1,3}`;
 /** Words of settings that are about a password, and do not contain it. */
-const ABOUT_PASSWORD = [
+export const ABOUT_PASSWORD = [
   'FILE|PATH|DIR|URL|URI|ENDPOINT|ARN|ID|NAME|KEY|REF|SECRET|ENV|VAR|PARAM|PARAMETER|FIELD|HEADER|COMMAND|CMD|SOURCE',
   'LENGTH|LEN|MIN|MAX|POLICY|REGEX|PATTERN|CHARS|CHARSET|RESET|TTL|TIMEOUT|AGE|EXPIRY|EXPIRES|AT|DATE|VERSION',
   'TYPE|MODE|FORMAT|METHOD|SCHEME|ALGO|ALGORITHM|HASHERS?|ENCODER|ENCODING|ENCRYPTION|PROMPT|LABEL|ERROR|MESSAGE',

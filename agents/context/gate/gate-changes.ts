@@ -3,6 +3,7 @@ import { flatMapInTurns } from '#lib/turns.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
 import { listSide, parseHunks, revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
+import { isKeyFile } from '#roles/text/secrets/key-files.ts';
 import { maskKeysInPatch } from '#roles/text/secrets/mask-keys.ts';
 import { needsWholeManifest } from '#roles/text/secrets/secret-manifests.ts';
 import type { FileRules } from './file-rules.ts';
@@ -17,7 +18,7 @@ export interface GatedFile extends ChangedFile {
 /** Returns the unmasked text of a file after the change; undefined if it cannot be read. */
 type ReadNewText = (path: string) => Promise<string | undefined>;
 
-/** Each costs a request to the forge. In further files, all data that may belong to a Secret is masked. */
+/** Each costs a request to the forge. In further files, all that may belong to a Secret or a secret name is masked. */
 export const MAX_MANIFEST_READS = 100;
 
 /** Every step lists the change again. The key is a digest of the file's content and its patch. */
@@ -59,13 +60,13 @@ async function gateFile(file: ChangedFile, rules: FileRules, read: ReadNewText):
   return { ...rest, patch: masked, keysDigest, ...(hasMaskedAddition && { hasMaskedAddition }) };
 }
 
-/** Returns the whole file before and after the change, if the patch alone does not show whether it is a Secret. */
+/** Returns the whole file before and after the change, if the patch alone does not show which values are secret. */
 async function loadVersions({ path, status }: ChangedFile, patch: string, read: ReadNewText) {
   if (status === 'added' || status === 'removed') {
     const [hunk] = parseHunks(patch) ?? [];
     return hunk && { before: listSide(hunk, '-').join('\n'), after: listSide(hunk, '+').join('\n') };
   }
-  const after = needsWholeManifest(path, patch) ? await read(path) : undefined;
+  const after = isKeyFile(path) || needsWholeManifest(path, patch) ? await read(path) : undefined;
   const before = after === undefined ? undefined : revertPatch(patch, splitLines(after))?.join('\n');
   return after === undefined || before === undefined ? undefined : { before, after };
 }

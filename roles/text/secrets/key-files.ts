@@ -6,6 +6,7 @@ const BARE_KEYS: readonly RegExp[] = [
   /(?:^|\/)(?:id_(?:rsa|dsa|ecdsa|ed25519)[^/.]*|[^/]+\.(?:pem|key|p8|p12|pfx|ppk|jks|keystore|kdbx))$/i,
   /(?:^|\/)(?:[._]netrc|\.pgpass|\.htpasswd|\.git-credentials|\.vault[_-](?:token|pass)[^/]*)$/i,
   /(?:^|\/)secrets\/[^/.]+(?:\.txt)?$/i,
+  /(?:^|[/._-])(?:secrets?|credentials?)(?:[._-][\w.-]*)?\.(?:txt|csv)$/i,
 ];
 
 /** Files that assign values to names. */
@@ -13,7 +14,7 @@ const NAMED_KEYS: readonly RegExp[] = [
   /(?:^|\/)(?:\.env(?:[._-][^/]*)?|[^/]+\.env|\.envrc|\.flaskenv|\.dev\.vars(?:\.[^/]*)?)$/i,
   /(?:^|\/)(?:\.npmrc|\.pypirc|\.my\.cnf)$/i,
   /\.(?:tfvars(?:\.json)?|tfstate(?:\.backup)?|ovpn)$/i,
-  /(?:^|[/._-])(?:secrets?|credentials?|kubeconfig|talosconfig)(?:(?:[._-][\w.-]*)?\.(?:json|ya?ml|toml|ini|conf|properties|txt|csv))?$/i,
+  /(?:^|[/._-])(?:secrets?|credentials?|kubeconfig|talosconfig)(?:(?:[._-][\w.-]*)?\.(?:json|ya?ml|toml|ini|conf|properties))?$/i,
   /(?:^|\/)(?:service[_-]?account[^/]*\.json|local\.settings\.json)$/i,
   /(?:^|\/)(?:\.(?:ssh|aws|kube|gnupg|secrets)\/|\.docker\/config\.json$)/i,
 ];
@@ -35,6 +36,11 @@ export function isKeyFile(path: string): boolean {
 /** Whether no part of a key file's lines is a name. */
 export function hasBareKeys(path: string): boolean {
   return BARE_KEYS.some((pattern) => pattern.test(path));
+}
+
+/** Whether a shell runs a key file. */
+export function isScriptFile(path: string): boolean {
+  return /(?:^|\/)\.envrc[^/]*$|\.(?:ba|z)?sh$/i.test(path);
 }
 
 /** Whether a file may be a manifest of the kind `Secret`, which only its text shows. */

@@ -1,9 +1,9 @@
 // Masks the values of key files and Kubernetes Secrets. Every line keeps its number.
 import { KEY_MASK } from '#protocols/secrets/replace-secrets.ts';
 import { parseHunkHeader, splitHunks } from '../diff/lines.ts';
-import { hasBareKeys, isKeyFile, mayBeManifest } from './key-files.ts';
+import { hasBareKeys, isKeyFile, isScriptFile, mayBeManifest } from './key-files.ts';
 import { type ReplaceValue, replaceBareKey, replaceValues } from './key-values.ts';
-import { declaresSecret, findSecretData } from './secret-manifests.ts';
+import { declaresKind, findSecretData } from './secret-manifests.ts';
 
 const toMask: ReplaceValue = () => KEY_MASK;
 
@@ -66,11 +66,18 @@ function replaceInFile(path: string, text: string, replace: ReplaceValue): strin
 }
 
 function replaceInLines(path: string, lines: readonly string[], replace: ReplaceValue, isPart: boolean): string[] {
-  // A manifest is often called `secret.yaml`, and only its data is secret.
-  if (isKeyFile(path) && !(mayBeManifest(path) && declaresSecret(lines.join('\n')))) {
-    const replaceLine = hasBareKeys(path) ? replaceBareKey : replaceValues;
-    return lines.map((line) => replaceLine(line, replace));
+  // A manifest is often called `secret.yaml`, and only the data of a Secret is secret.
+  if (isKeyFile(path) && !(mayBeManifest(path) && declaresKind(lines.join('\n')))) {
+    const isScript = isScriptFile(path) || (!isPart && lines[0]?.startsWith('#!') === true);
+    if (hasBareKeys(path) && !isScript) return lines.map((line) => replaceBareKey(line, replace));
+    // The name that an indented line belongs to may be outside a part.
+    return replaceValues(lines, {
+      replace,
+      isScript,
+      isInSecret: (line) => isPart && !isScript && /^[\s-]/.test(line),
+    });
   }
   const data = findSecretData(lines, isPart);
-  return lines.map((line, index) => (data.has(index) ? replaceValues(line, replace) : line));
+  const replaceData = (line: string) => replaceValues([line], { replace, isInSecret: () => true }).join();
+  return lines.map((line, index) => (data.has(index) ? replaceData(line) : line));
 }

@@ -33,9 +33,9 @@ export function findSecretData(lines: readonly string[], isPart: boolean): Set<n
   return found;
 }
 
-/** Whether a file declares a Secret, or a resource that stands for one, such as an ExternalSecret. */
-export function declaresSecret(text: string): boolean {
-  return /^kind: *["']?\w*Secret/m.test(text);
+/** Whether a file is a manifest of Kubernetes. A kubeconfig has a kind too. */
+export function declaresKind(text: string): boolean {
+  return /^(?:kind| {2}"kind"): *["']?(?!Config\b)[A-Z]/m.test(text);
 }
 
 /** Whether a patch may be within the data of a Secret, whose kind only the whole file shows. */

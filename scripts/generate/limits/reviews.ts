@@ -59,9 +59,9 @@ export const REVIEW_LIMITS: Limits = {
       'The others are read.',
     ],
     [
-      'Changed manifests read to recognise a Secret',
+      'Changed key files and manifests that are read whole to mask them',
       count(MAX_MANIFEST_READS),
-      'In the others, all data of an unknown kind is masked.',
+      'In the others, every indented value and all data of an unknown kind is masked.',
     ],
     ['Key files whose values are masked in a log', count(MAX_LOG_KEY_FILES), 'Those nearest to the root are used.'],
     [

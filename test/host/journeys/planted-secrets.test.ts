@@ -25,22 +25,22 @@ import { needTool } from '../need.ts';
 
 const repository = 'acme/shop';
 const DEADLINE_MS = 25_000;
-/** Plain words, which no pattern for secrets would mask. */
+/** No pattern for secrets would mask these. Under a name that suggests no secret, they end like a random key. */
 const PLANTED = /planted\w+/g;
 const plant = (version: string) => ({
   'private/rows.csv': `plantedrow${version}\n`,
   '.env': `MAILGUN_KEY=plantedenv${version}\nPORT=8080\n`,
   'config/master.key': `plantedmaster${version}\n`,
   '.pgpass': `db:5432:shop:app:plantedpg${version}\n`,
-  'prod.tfvars': `db_master = "plantedtf${version}"\n`,
+  'prod.tfvars': `db_master = "plantedtf${version}7xQ2k"\n`,
   // The patch of its last line does not show its kind.
   'k8s/db.yaml': `kind: Secret\nstringData:\n  a: 1\n  b: 2\n  c: 3\n  d: 4\n  dsn: plantedk8s${version}\n`,
   'tls.pem': `-----BEGIN CERTIFICATE-----\nplantedpem${version}\n-----END CERTIFICATE-----\n`,
   'secrets/smtp': `plantedsmtp${version}\n`,
   '.npmrc': `//npm.example/:_auth=plantednpm${version}\n`,
-  'app-secrets.toml': `signing = "plantedtoml${version}"\n`,
-  'service-account.json': `{ "client": "plantedjson${version}" }\n`,
-  '.aws/config': `[default]\nsession = plantedaws${version}\n`,
+  'app-secrets.toml': `signing = "plantedtoml${version}7xQ2k"\n`,
+  'service-account.json': `{ "client": "plantedjson${version}7xQ2k" }\n`,
+  '.aws/config': `[default]\nsession = plantedaws${version}7xQ2k\n`,
 });
 const MASKED = ['MAILGUN_KEY=', 'db_master = \\\\?"', 'dsn: '].map(
   (name) => new RegExp(name + RegExp.escape(KEY_MASK)),

@@ -13,7 +13,7 @@ import { Checkout } from '../../../support/checkout.ts';
 
 const { signal } = new AbortController();
 const at = { repository: 'acme/app', ref: 'HEAD', number: 7 };
-const FILES = { '.env': 'NAME=first-value\n', 'ci/test.env': 'NAME=shown\n', 'private/a.ts': 'NAME\n' };
+const FILES = { '.env': 'NAME_KEY=first-value\n', 'ci/test.env': 'NAME_KEY=shown\n', 'private/a.ts': 'NAME\n' };
 const PATTERNS = ['**', 'ci/test.env', '!private/**'];
 const loadPaths = async () => PATTERNS;
 const add = (path: string, line: string): ChangedFile => ({
@@ -29,13 +29,13 @@ const listChanges = async (changed: readonly ChangedFile[], files = {}) =>
 test('gate / an excluded file does not exist, a key file is masked, and a named one is read (T17)', async () => {
   const forge = gateForge(new MemoryForge({ files: FILES }), loadPaths);
   const texts = Object.keys(FILES).map(async (path) => (await forge.file({ ...at, path }, signal))?.text);
-  assert.deepEqual(await Promise.all(texts), [`NAME=${KEY_MASK}\n`, 'NAME=shown\n', undefined]);
+  assert.deepEqual(await Promise.all(texts), [`NAME_KEY=${KEY_MASK}\n`, 'NAME_KEY=shown\n', undefined]);
   assert.deepEqual((await forge.paths(at, signal)).items, ['.env', 'ci/test.env']);
   const [excluded, moved] = await listChanges([
     add('private/a.ts', 'x'),
-    { ...add('notes.txt', 'A=b'), previousPath: '.env' },
+    { ...add('notes.txt', 'A_KEY=b'), previousPath: '.env' },
   ]);
-  assert.deepEqual([excluded?.patch, moved?.patch], [undefined, `@@ -0,0 +1 @@\n+A=${KEY_MASK}`]);
+  assert.deepEqual([excluded?.patch, moved?.patch], [undefined, `@@ -0,0 +1 @@\n+A_KEY=${KEY_MASK}`]);
 });
 
 test('gate / only the methods that the table lets pass are on the gated forge (T17)', async () => {
@@ -64,8 +64,8 @@ test('gate / a search cannot guess a value (T17)', async () => {
   const git = checkout.toToolContext({ reviewedPaths: loadPaths }).git ?? assert.fail();
   const search = async (pattern: string) =>
     (await git.grep({ ...at, pattern, syntax: 'fixed' }, signal)).items.map(({ text }) => text);
-  assert.deepEqual(await search('NAME'), [`NAME=${KEY_MASK}`, 'NAME=shown']);
-  assert.deepEqual(await search('NAME=f'), []);
+  assert.deepEqual(await search('NAME'), [`NAME_KEY=${KEY_MASK}`, 'NAME_KEY=shown']);
+  assert.deepEqual(await search('NAME_KEY=f'), []);
 });
 
 test('gate / the whole file decides whether a patch is part of a Secret (T17)', async () => {
@@ -104,5 +104,5 @@ test('gate / the exclusions of a head count only if its change edits the setting
 
 test('gate / the values of key files are masked in a log (T17)', async () => {
   const mask = await loadKeyMask(at, toFileRules(PATTERNS), new MemoryForge({ files: FILES }), signal);
-  assert.equal(mask('got first-value, NAME=shown'), `got ${KEY_MASK}, NAME=shown`);
+  assert.equal(mask('got first-value, NAME_KEY=shown'), `got ${KEY_MASK}, NAME_KEY=shown`);
 });
