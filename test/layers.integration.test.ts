@@ -63,6 +63,8 @@ test('layers / gate / a new file can import no way past the gate (T17)', () => {
   ])
     assert.deepEqual(check(code), ['restricted bypassGate'], code);
   assert.deepEqual(check("import type { Forge, Listing } from '#roles/ports/forge/forge.ts';"), ['restricted Forge']);
+  const workspace = "import { gateFiles, readRawFile } from '../context/gate/gate-workspace.ts';";
+  assert.deepEqual(check(workspace), ['restricted readRawFile']);
   assert.deepEqual(check(`import { gateForge } from ${gate};`), []);
 });
 

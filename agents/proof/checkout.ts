@@ -1,8 +1,9 @@
 import type { ChangedFile, ForgePullRequest, Listing } from '#roles/ports/forge/forge.ts';
 import type { Model } from '#roles/ports/models/model.ts';
+import { loadFileRules } from '../context/gate/file-rules.ts';
+import { gateFiles, readRawFile } from '../context/gate/gate-workspace.ts';
 import { loadSettingsWithProblems } from '../context/settings/repository-settings.ts';
 import type { AgentParts } from '../context/task/agent-parts.ts';
-import { createReadableFilter } from '../context/task/reviewed-paths.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { loadRepositoryFacts } from '../develop/developer/context.ts';
 import type { WorkbenchParts } from '../develop/developer/workbench.ts';
@@ -33,13 +34,16 @@ export interface Checkout {
   /** What differs from the base. */
   readonly changes: Listing<ChangedFile>;
   isReadable(path: string): boolean;
-  /** Returns undefined if there is no such file. */
+  /** Returns the unmasked text, which no model may get; undefined if there is no such file. */
   read(path: string): Promise<string | undefined>;
+  /** Like `read`, behind the gate. */
+  readMasked(path: string): Promise<string | undefined>;
 }
 
 export async function loadCheckout(step: CheckoutStep): Promise<Checkout> {
   const { toolContext, parts } = step;
-  const isReadable = await createReadableFilter(toolContext);
+  const rules = await loadFileRules(toolContext);
+  const { isReadable } = rules;
   const readable = (await parts.workspace.baseFiles()).filter(({ path }) => isReadable(path));
   const files = new Map(readable.map((file) => [file.path, file]));
   const facts = await loadRepositoryFacts(readable);
@@ -47,7 +51,8 @@ export async function loadCheckout(step: CheckoutStep): Promise<Checkout> {
   const { items, cut } = await viewCommit(toolContext).listChanges();
   const changed = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
   const texts = new Map<string, Promise<string | undefined>>();
-  const read = (path: string) => texts.getOrInsertComputed(path, async () => files.get(path)?.read());
+  const read = (path: string) => texts.getOrInsertComputed(path, () => readRawFile(files.get(path)));
   const suites = detectTestSuites(facts, tests);
-  return { facts, suites, hasSetup: setup.length > 0, changes: { items: changed, cut }, isReadable, read };
+  const readMasked = gateFiles(readable, rules);
+  return { facts, suites, hasSetup: setup.length > 0, changes: { items: changed, cut }, isReadable, read, readMasked };
 }

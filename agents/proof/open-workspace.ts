@@ -1,4 +1,5 @@
-import type { Workspace, WorkspaceSpec, Workspaces } from '#roles/ports/code/workspace.ts';
+import type { WorkspaceSpec } from '#roles/ports/code/workspace.ts';
+import type { SealedWorkspace, SealedWorkspaces } from '../context/gate/gate-workspace.ts';
 import { loadRepositorySettings } from '../context/settings/repository-settings.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { openTaskWorkspace } from '../develop/developer/open-workspace.ts';
@@ -13,10 +14,10 @@ interface ProofWorkspaceSpec
 
 /** Opens a workspace at the head to which the step is pinned. */
 export async function openProofWorkspace(
-  workspaces: Workspaces,
+  workspaces: SealedWorkspaces,
   { branch, focus, ...spec }: ProofWorkspaceSpec,
   step: StepContext,
-): Promise<Workspace> {
+): Promise<SealedWorkspace> {
   const { setup, tests } = await loadRepositorySettings(step.toolContext);
   // The repository's own commands may need any package.
   const needsAll = setup.length > 0 || tests.some(({ command }) => detectCommandLanguage(command) === undefined);

@@ -3,7 +3,6 @@ import { formatHunks, listSide, parseHunks } from '#roles/text/diff/hunks.ts';
 import { formatRemovalNote } from '#roles/text/markdown/removals.ts';
 import { cleanMarkdown } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
-import { loadFileRules } from '../context/gate/file-rules.ts';
 import { formatLinesResult, formatTextResult } from '../context/tools/tool-result.ts';
 import { formatCommand, type TestSuite } from '../repository/testing/suite.ts';
 import type { Checkout, ProofStep } from './checkout.ts';
@@ -38,11 +37,6 @@ export async function buildProofPrompt(
   const range = { from: Math.max(1, line - CODE_LINES.before), to: (suggestion?.endLine ?? line) + CODE_LINES.after };
   const tests = listNearestTests(path, checkout.facts.paths).slice(0, MAX_TEST_PATHS);
   const replaced = suggestion && `Replace lines ${suggestion.line} to ${suggestion.endLine} with:`;
-  const rules = await loadFileRules(step.toolContext);
-  const read = async (each: string) => {
-    const text = await checkout.read(each);
-    return text && rules.show(each, text);
-  };
   const variables = {
     maxTestBytes: MAX_TEST_BYTES,
     hasOwnTests: checkout.changes.items.some((file) => isTestFile(file.path)),
@@ -51,12 +45,12 @@ export async function buildProofPrompt(
     intention: describeIntention(step).text,
     finding: show('FINDING', `${path}${claim.line === undefined ? '' : `:${line}`}: ${title}\n${detail}`),
     suggestion: show('SUGGESTION', suggestion === undefined ? '' : `${replaced}\n${suggestion.replacement}`),
-    code: showLines(await read(path), range, redact),
+    code: showLines(await checkout.readMasked(path), range, redact),
     diff: show('DIFF', selectHunks(path, range, checkout, redact)),
     command: show('COMMAND', formatCommand(suite)),
     checked: show('COMMAND', checked ?? ''),
     tests: show('PATHS', tests.join('\n')),
-    example: showLines(tests[0] && (await read(tests[0])), { from: 1, to: EXAMPLE_LINES }, redact),
+    example: showLines(tests[0] && (await checkout.readMasked(tests[0])), { from: 1, to: EXAMPLE_LINES }, redact),
   };
   return [
     { role: 'system', text: templates.render(`${TEMPLATES}/system`, variables) },

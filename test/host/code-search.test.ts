@@ -64,7 +64,7 @@ test('host / code search / a repository is indexed on the first search, and afte
     const retrieval = new CodeRetrieval({}, { grammars: new Grammars() });
     const search = new IndexedCodeSearch({ sources: sourcesWith(), retrieval, runtime });
     const ask = async (query: string) => {
-      const found = await search.search({ repository: 'acme/app' }, { query, limit: 1 }, never);
+      const found = await search.search({ repository: 'acme/app', isReadable: () => true }, { query, limit: 1 }, never);
       assert.ok(!('refusal' in found), JSON.stringify(found));
       return found[0];
     };

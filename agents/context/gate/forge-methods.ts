@@ -31,9 +31,11 @@ export const FORGE_METHODS = {
   reviews: 'passes',
   rewrites: 'passes',
   tip: 'passes',
-} as const satisfies Record<Method, 'passes' | 'gated' | 'raw'>;
+} as const satisfies MethodTable<Forge>;
 
-type Method = Exclude<keyof Forge, 'isGated'>;
+export type MethodTable<Port> = Record<Exclude<keyof Port, 'isGated'>, 'passes' | 'gated' | 'raw'>;
+
+type Method = keyof typeof FORGE_METHODS;
 type MethodsThat<T> = Pick<Forge, { [M in Method]: (typeof FORGE_METHODS)[M] extends T ? M : never }[Method]>;
 
 /** The forge in the parts of an agent, which cannot read files. A raw forge and a gated one both fit. */

@@ -3,8 +3,8 @@ import type { SourceRef } from '#roles/ports/code/sources.ts';
 import type { ToolRefusal } from './tool-refusal.ts';
 
 export interface SearchTarget extends SourceRef {
-  /** Other files are not indexed, because an index may send them to a model for embeddings. Default: all files. */
-  readonly isReadable?: (path: string) => boolean;
+  /** Other files are not indexed, because an index may send them to a model for embeddings. */
+  readonly isReadable: (path: string) => boolean;
 }
 
 export interface SearchQuery {

@@ -21,10 +21,11 @@ interface SearchResult extends GrepResult {
 }
 
 /**
- * The files that an agent sees: a commit, or the developer's working copy. The tools read it behind the gate.
+ * The files that an agent sees: a commit, or the developer's working copy. It is behind the gate (T17).
  * Methods throw `MeshError`.
  */
 export interface FileView {
+  readonly isGated: true;
   listPaths(): Promise<Listing<string>>;
   /** Returns undefined if there is no such file. */
   read(path: string): Promise<FileText | ToolRefusal | undefined>;

@@ -1,6 +1,5 @@
 import { gateForge } from '../gate/gate-forge.ts';
-import type { SealedGit } from '../gate/gate-git.ts';
-import { gateGit } from '../gate/gate-git.ts';
+import { gateGit, type SealedGit } from '../gate/gate-git.ts';
 import { type ChangeAtHead, loadAddedExclusions } from '../settings/added-exclusions.ts';
 import {
   loadSettingsWithProblems,

@@ -43,14 +43,13 @@ export async function createReadableFilter(toolContext: ToolContext): Promise<(p
   return (path) => isPathReadable(patterns, path);
 }
 
-/** Selects the lines that may be read, and are not in files that reviews skip as generated or vendored. */
+/** Selects the lines that are not in files that reviews skip as generated or vendored. */
 export async function filterSourceLines<T extends { readonly path: string }>(
   lines: readonly T[],
   toolContext: ToolContext,
 ): Promise<T[]> {
-  const isReadable = await createReadableFilter(toolContext);
   const named = await selectNamedPaths(lines, toolContext);
-  const isSource = (path: string) => isReadable(path) && (named.has(path) || classifyGenerated(path) === undefined);
+  const isSource = (path: string) => named.has(path) || classifyGenerated(path) === undefined;
   const verdicts = new Map<string, boolean>();
   return filterInTurns(lines, ({ path }) => verdicts.getOrInsertComputed(path, isSource));
 }

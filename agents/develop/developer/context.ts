@@ -1,8 +1,8 @@
 import { ignoreError } from '#lib/ignore-error.ts';
 import { hasCode } from '#protocols/errors.ts';
-import type { BaseFile, Workspace } from '#roles/ports/code/workspace.ts';
 import { detectLanguage } from '#roles/text/diff/language.ts';
 import { classifyGenerated } from '#roles/text/diff/rank.ts';
+import { readRawFile, type SealedFile, type SealedWorkspace } from '../../context/gate/gate-workspace.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { type RepositoryFacts, selectFactFiles } from '../../repository/testing/facts.ts';
@@ -24,7 +24,7 @@ const MAX_SAMPLE_BYTES = 100_000;
 
 /** Reads a repository at its base commit and ignores anything written to the workspace since. */
 export async function loadRepositoryContext(
-  workspace: Pick<Workspace, 'baseFiles'>,
+  workspace: Pick<SealedWorkspace, 'baseFiles'>,
   { repository, branch, forge, signal }: Pick<ToolContext, 'repository' | 'branch' | 'forge' | 'signal'>,
 ): Promise<RepositoryContext> {
   const { tests } = await loadRepositorySettings({ repository, branch, forge, signal });
@@ -37,7 +37,7 @@ export async function loadRepositoryContext(
 }
 
 /** Returns source files from all over the repository. */
-function selectSamples(files: readonly BaseFile[]): readonly BaseFile[] {
+function selectSamples(files: readonly SealedFile[]): readonly SealedFile[] {
   const sources = files.filter(
     ({ path, bytes = 0 }) =>
       bytes <= MAX_SAMPLE_BYTES && detectLanguage(path) !== undefined && classifyGenerated(path) === undefined,
@@ -47,7 +47,7 @@ function selectSamples(files: readonly BaseFile[]): readonly BaseFile[] {
 }
 
 /** Collects repository facts from the files at the base commit. */
-export async function loadRepositoryFacts(files: readonly BaseFile[]): Promise<RepositoryFacts> {
+export async function loadRepositoryFacts(files: readonly SealedFile[]): Promise<RepositoryFacts> {
   const paths = files.map(({ path }) => path);
   const wanted = selectFactFiles(paths);
   const texts = new Map<string, string>();
@@ -59,6 +59,6 @@ export async function loadRepositoryFacts(files: readonly BaseFile[]): Promise<R
 }
 
 /** Returns undefined for a hidden or unreadable file, so that the others still count. */
-async function tryRead(file: BaseFile): Promise<string | undefined> {
-  return file.isHidden ? undefined : ignoreError(file.read(), (error) => hasCode(error, 'git-failed'));
+async function tryRead(file: SealedFile): Promise<string | undefined> {
+  return file.isHidden ? undefined : ignoreError(readRawFile(file), (error) => hasCode(error, 'git-failed'));
 }

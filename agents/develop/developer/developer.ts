@@ -4,10 +4,10 @@ import { isWait } from '#roles/general/workflow/waits.ts';
 import type { AuditedAction, StepResult, TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
 import { shutdownError } from '#roles/policy/failure.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
-import type { Workspace, Workspaces } from '#roles/ports/code/workspace.ts';
 import type { EffectService } from '#roles/ports/effects.ts';
 import type { Model } from '#roles/ports/models/model.ts';
 import type { SealedForge } from '../../context/gate/forge-methods.ts';
+import type { SealedWorkspace, SealedWorkspaces } from '../../context/gate/gate-workspace.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
@@ -68,7 +68,7 @@ import { installDependencies } from './writing/dependencies.ts';
 export type DeveloperParts = DevelopmentParts & {
   readonly model: Model;
   readonly forge: SealedForge;
-  readonly workspaces: Workspaces;
+  readonly workspaces: SealedWorkspaces;
   readonly syntax: Syntax;
   readonly effects: EffectService;
 };
@@ -461,7 +461,7 @@ function openWorkspace(
   { base, baseSha }: DeveloperState,
   work: AssignedTask,
   parts: DeveloperParts,
-): Promise<Workspace> {
+): Promise<SealedWorkspace> {
   const { event, assignment } = work;
   const key = `${assignment.eventId} ${assignment.slot}`;
   const onProgress = (progress: string) =>

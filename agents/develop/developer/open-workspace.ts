@@ -1,4 +1,5 @@
-import type { Workspace, WorkspaceSpec, Workspaces } from '#roles/ports/code/workspace.ts';
+import type { WorkspaceSpec } from '#roles/ports/code/workspace.ts';
+import type { SealedWorkspace, SealedWorkspaces } from '../../context/gate/gate-workspace.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { loadExclusions } from '../../repository/testing/hidden-files.ts';
@@ -12,10 +13,10 @@ export type WorkspacePlace = Pick<WorkspaceSpec, 'key' | 'base' | 'baseSha' | 't
  * @throws MeshError `exclusions-unknown`, `git-failed`, `workspace-full`
  */
 export async function openTaskWorkspace(
-  workspaces: Workspaces,
+  workspaces: SealedWorkspaces,
   place: WorkspacePlace,
   { task, toolContext, parts }: StepContext,
-): Promise<Workspace> {
+): Promise<SealedWorkspace> {
   const { repository, signal } = toolContext;
   const { image, services, setup } = await loadRepositorySettings(toolContext);
   const exclusions = await loadExclusions(toolContext);

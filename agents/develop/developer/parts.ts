@@ -1,5 +1,5 @@
 import type { RunSource } from '#protocols/work/run.ts';
-import type { Workspaces } from '#roles/ports/code/workspace.ts';
+import type { SealedWorkspaces } from '../../context/gate/gate-workspace.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import type { RunTerms } from '../../context/task/run-terms.ts';
 
@@ -11,5 +11,5 @@ export interface DevelopmentParts extends AgentParts {
   /** Returns how coding agents open a repository; undefined if the general does the work itself. */
   readonly runTerms: (repository: string, source?: RunSource) => RunTerms | undefined;
   /** Absent on a node without a sandbox. */
-  readonly workspaces?: Workspaces;
+  readonly workspaces?: SealedWorkspaces;
 }

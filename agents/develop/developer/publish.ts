@@ -2,12 +2,12 @@ import type { BranchBody, CommitBody, PullRequestBody } from '#protocols/effects
 import { effectKey } from '#protocols/effects/effects.ts';
 import type { GenerationState } from '#protocols/records/agent-records.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
-import type { BaseFile } from '#roles/ports/code/workspace.ts';
 import type { EffectService } from '#roles/ports/effects.ts';
 import { PULL_REQUEST_EFFECT } from '#roles/replica/tables/developed-pulls.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { SealedForge } from '../../context/gate/forge-methods.ts';
+import type { SealedFile } from '../../context/gate/gate-workspace.ts';
 import { renderDescription } from '../../context/markdown/commit-text.ts';
 import { renderCode } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
@@ -32,7 +32,7 @@ export type ReviewParts = PublishParts & { readonly forge: SealedForge };
 export interface ChangeSet {
   readonly files: ReadonlyMap<string, string | null>;
   /** Files of the base commit by path. */
-  readonly base: ReadonlyMap<string, BaseFile>;
+  readonly base: ReadonlyMap<string, SealedFile>;
   readonly baseSha: string;
 }
 

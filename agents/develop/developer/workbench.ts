@@ -1,6 +1,7 @@
 import type { Syntax } from '#roles/ports/code/syntax.ts';
-import type { BaseFile, SandboxResult, Workspace } from '#roles/ports/code/workspace.ts';
+import type { SandboxResult } from '#roles/ports/code/workspace.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { readRawFile, type SealedFile, type SealedWorkspace } from '../../context/gate/gate-workspace.ts';
 import type { TestRun } from '../../repository/testing/report.ts';
 import { evaluateTestRun, type SuiteOutcome, type TestReport } from '../../repository/testing/report.ts';
 import { getOutputLimit, type TestSuite } from '../../repository/testing/suite.ts';
@@ -14,7 +15,7 @@ import { type AppliedChanges, applyChanges, type ChangeProblem } from './rework.
 import type { Baseline } from './state.ts';
 
 export interface WorkbenchParts {
-  readonly workspace: Workspace;
+  readonly workspace: SealedWorkspace;
   readonly syntax: Syntax;
   readonly redact: Redact;
   /** As in the developer's state. */
@@ -65,7 +66,7 @@ export async function tryChanges(
   await writeFiles(files, parts.workspace);
   const runs: SuiteRun[] = [];
   for (const [index, suite] of selectAffectedSuites(plan.suites, files.keys()).entries()) {
-    const edited = await findEditedDefinition(suite, files, async (path) => base.get(path)?.read());
+    const edited = await findEditedDefinition(suite, files, (path) => readRawFile(base.get(path)));
     if (index < MAX_SUITES) runs.push(markRedefined(await runSuite(suite, plan, parts), edited));
     else runs.push(toSkippedRun(suite));
   }
@@ -199,7 +200,7 @@ function explainRegression({ report, output, why }: SuiteRun, before: Baseline |
   }
 }
 
-export type AppliedToBase = AppliedChanges & { readonly base: ReadonlyMap<string, BaseFile> };
+export type AppliedToBase = AppliedChanges & { readonly base: ReadonlyMap<string, SealedFile> };
 
 /** Returns the files after applying the changes to the workspace's base, and that base. */
 export async function applyToWorkspaceBase(
@@ -207,7 +208,7 @@ export async function applyToWorkspaceBase(
   { workspace, ...guards }: WorkbenchParts,
 ): Promise<AppliedToBase> {
   const base = new Map((await workspace.baseFiles()).map((file) => [file.path, file]));
-  const read = async (path: string) => base.get(path)?.read();
+  const read = (path: string) => readRawFile(base.get(path));
   const isHidden = (path: string) => base.get(path)?.isHidden === true;
   const findWriteObstacle = (path: string) => workspace.findWriteObstacle(path);
   return { base, ...(await applyChanges(changes, { ...guards, base: read, isHidden, findWriteObstacle })) };
@@ -222,7 +223,7 @@ export async function isUnwritable(
 }
 
 /** Writes the files to a clean workspace, so that nothing remains of an earlier test run. */
-export async function writeFiles(files: ReadonlyMap<string, string | null>, workspace: Workspace): Promise<void> {
+export async function writeFiles(files: ReadonlyMap<string, string | null>, workspace: SealedWorkspace): Promise<void> {
   await workspace.reset();
   for (const [path, text] of files) {
     if (text === null) await workspace.remove(path);

@@ -1,8 +1,8 @@
 import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
-import type { BaseFile } from '#roles/ports/code/workspace.ts';
 import type { ForgeFile } from '#roles/ports/forge/forge.ts';
 import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { bypassGate } from '../../context/gate/gate-forge.ts';
+import { readRawFile, type SealedFile } from '../../context/gate/gate-workspace.ts';
 import { AGENT_FILES, COPILOT_FILE } from '../../context/settings/agent-files.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { CONTRIBUTING_FILE } from './guidelines.ts';
@@ -33,7 +33,7 @@ export function isRulePath(path: string, traced: readonly string[] = []): boolea
  * @param files the regular files of a checkout
  */
 export async function traceRuleFiles(
-  files: readonly BaseFile[],
+  files: readonly SealedFile[],
   { repository, branch: ref = 'HEAD', signal }: Pick<ToolContext, 'repository' | 'branch' | 'signal'>,
   sealed: SealedForge,
 ): Promise<string[]> {
@@ -52,7 +52,7 @@ export async function traceRuleFiles(
     if (target === undefined || target.cut) continue;
     const size = Buffer.byteLength(target.text);
     for (const file of files.filter(({ bytes = size }) => bytes === size || bytes === size + BOM_BYTES))
-      if ((await file.read()).trim() === target.text.trim()) traced.push(file.path);
+      if ((await readRawFile(file)).trim() === target.text.trim()) traced.push(file.path);
   }
   const isIncomplete = tree.cut || roots.length > MAX_TRACED_RULES;
   return [

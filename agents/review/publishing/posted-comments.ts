@@ -10,8 +10,7 @@ import type { PullRecords } from '../pull-records.ts';
 import type { RecordedEffect } from '../queries/history.ts';
 import { selectProof } from '../remarks/proofs.ts';
 import { hasId, isOpenRemark, type Remark } from '../remarks/remarks.ts';
-import type { ChangeLines } from './change-lines.ts';
-import { loadChangeLines } from './change-lines.ts';
+import { type ChangeLines, loadChangeLines } from './change-lines.ts';
 import type { RemarkAtForge, ReviewPlan } from './plan.ts';
 
 export interface ForgeState {

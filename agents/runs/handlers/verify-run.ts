@@ -1,6 +1,6 @@
 import { errorMessage } from '#protocols/errors.ts';
 import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
-import type { BaseFile, Workspace } from '#roles/ports/code/workspace.ts';
+import { readRawFile, type SealedFile, type SealedWorkspace } from '../../context/gate/gate-workspace.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
 import { loadRepositoryFacts } from '../../develop/developer/context.ts';
@@ -44,7 +44,7 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
   const key = `${context.assignment.eventId} ${context.assignment.slot}`;
   const { repository } = context.event;
   const step = createStepContext(context, parts);
-  const opened: Workspace[] = [];
+  const opened: SealedWorkspace[] = [];
   const open = async (place: WorkspacePlace) => {
     const workspace = await openTaskWorkspace(workspaces, place, step);
     opened.push(workspace);
@@ -70,8 +70,8 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
 }
 
 async function testAndCompare(
-  before: Workspace,
-  after: Workspace,
+  before: SealedWorkspace,
+  after: SealedWorkspace,
   tests: RepositorySettings['tests'],
   { signal }: RunTaskContext,
   { redact }: DevelopmentParts,
@@ -87,7 +87,7 @@ async function testAndCompare(
   const baseline = await runBaseline(suites, plan, { workspace: before, redact });
   const runs: SuiteRun[] = [];
   for (const run of await runSuitesOnBase(suites, plan, { workspace: after, redact })) {
-    const read = async (path: string) => old.find((file) => file.path === path)?.read();
+    const read = (path: string) => readRawFile(old.find((file) => file.path === path));
     runs.push(markRedefined(run, await findEditedDefinition(run.suite, manifests, read)));
   }
   runs.push(...affected.slice(MAX_SUITES).map(toSkippedRun));
@@ -98,14 +98,14 @@ async function testAndCompare(
 /** Null for a deleted file. */
 async function readTexts(
   paths: ReadonlySet<string>,
-  files: readonly BaseFile[],
+  files: readonly SealedFile[],
 ): Promise<ReadonlyMap<string, string | null>> {
   const texts = new Map<string, string | null>();
-  for (const path of paths) texts.set(path, (await files.find((file) => file.path === path)?.read()) ?? null);
+  for (const path of paths) texts.set(path, (await readRawFile(files.find((file) => file.path === path))) ?? null);
   return texts;
 }
 
-function diffPaths(old: readonly BaseFile[], files: readonly BaseFile[]): readonly string[] {
+function diffPaths(old: readonly SealedFile[], files: readonly SealedFile[]): readonly string[] {
   const oldHashes = new Map(old.map(({ path, hash }) => [path, hash]));
   const currentPaths = new Set(files.map(({ path }) => path));
   return [

@@ -80,11 +80,7 @@ export class IndexedCodeSearch implements CodeSearch {
     return now - startedAt < INDEX_TTL_MS && this.#parts.retrieval.has(repository);
   }
 
-  async #index(
-    { isReadable = () => true, ...target }: SearchTarget,
-    run: IndexingRun,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #index({ isReadable, ...target }: SearchTarget, run: IndexingRun, signal: AbortSignal): Promise<void> {
     const { sources, retrieval, runtime } = this.#parts;
     const late = (problem: string) => new MeshError('git-failed', { what: 'fetch', problem });
     try {

@@ -107,6 +107,7 @@ const command = (path: string, more: readonly string[]): Room => ({
 const GATE = 'agents/context/gate/';
 /** These define, implement and connect the raw ports. Others cannot name their types, so no part can have one. */
 const PORT_OWNERS = [GATE, 'roles/ports/', 'daemon/', 'bench/', 'scripts/'];
+const WORKING_COPY = 'agents/develop/developer/tools/working-copy.ts';
 const PAST_THE_GATE: readonly Restriction[] = [
   { file: 'roles/ports/forge/forge.ts', names: ['Forge'], importers: [...PORT_OWNERS, 'roles/aggregator/'] },
   {
@@ -115,6 +116,11 @@ const PAST_THE_GATE: readonly Restriction[] = [
     importers: [...PORT_OWNERS, 'operator/work/scheduled-repository.ts'],
   },
   { file: 'roles/ports/code/git-reader.ts', names: ['GitReader'], importers: PORT_OWNERS },
+  {
+    file: 'roles/ports/code/workspace.ts',
+    names: ['Workspaces', 'Workspace', 'BaseFile'],
+    importers: [...PORT_OWNERS, WORKING_COPY],
+  },
   {
     file: 'roles/ports/code/sources.ts',
     names: ['Sources'],
@@ -139,6 +145,28 @@ const PAST_THE_GATE: readonly Restriction[] = [
       // It applies the file rules to logs.
       'agents/develop/checks/failed-checks.ts',
     ],
+  },
+  {
+    file: `${GATE}gate-workspace.ts`,
+    names: ['readRawFile', 'unsealWorkspace'],
+    importers: [
+      // These edit and merge files, and a mask must never be committed.
+      'agents/develop/developer/workbench.ts',
+      WORKING_COPY,
+      'agents/develop/developer/pull/merge-files.ts',
+      'agents/proof/checkout.ts',
+      // These parse or compare files: for test commands, code style, syntax errors and the targets of links.
+      'agents/develop/developer/context.ts',
+      'agents/develop/developer/doubts/doubted-files.ts',
+      'agents/runs/handlers/verify-run.ts',
+      'agents/repository/briefing/rule-paths.ts',
+    ],
+  },
+  {
+    file: WORKING_COPY,
+    names: ['WorkingCopy'],
+    // These apply edits. A model reads the copy through `viewWorkingCopy`.
+    importers: ['agents/develop/developer/tools/', 'agents/proof/judge.ts', 'agents/proof/prove.ts'],
   },
 ];
 

@@ -2,7 +2,6 @@ import { hasCode } from '#protocols/errors.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import type { GatedForge } from '../../../context/gate/forge-methods.ts';
 import { followLinks } from '../../../context/settings/follow-links.ts';
-import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
@@ -87,13 +86,12 @@ async function loadDocuments(
 async function loadPullTemplate(toolContext: ToolContext, forge: GatedForge): Promise<readonly BriefingDocument[]> {
   const { repository, branch: ref = 'HEAD', redact, signal } = toolContext;
   const tree = await unlessRefused(forge.paths({ repository, ref }, signal), signal);
-  const isReadable = await createReadableFilter(toolContext);
   const isIn = (folder: string) => (path: string) =>
     path.startsWith(folder) && TEMPLATE_NAME.test(path.slice(folder.length));
-  const [path] = TEMPLATE_FOLDERS.flatMap((folder) => tree?.items.filter(isIn(folder)) ?? []).filter(isReadable);
+  const [path] = TEMPLATE_FOLDERS.flatMap((folder) => tree?.items.filter(isIn(folder)) ?? []);
   if (path === undefined) return [];
   const read = (each: string) => unlessRefused(forge.file({ repository, path: each, ref }, signal), signal);
-  const found = await followLinks(path, read, isReadable);
+  const found = await followLinks(path, read);
   // Templates put their instructions in HTML comments.
   const text = cleanPlain('file' in found ? found.file.text : '').value.trim();
   if (text === '') return [];

@@ -1,3 +1,4 @@
+import { readRawFile } from '../../../context/gate/gate-workspace.ts';
 import { checkSyntax, type Doubt } from '../../../repository/code/syntax-errors.ts';
 import type { ReadFile } from '../../../repository/file-reader.ts';
 import { type DeveloperState, listOwnChanges } from '../state.ts';
@@ -38,10 +39,10 @@ export async function listChangedFiles(
   for (const path of new Set([...files.keys(), ...(pull?.paths ?? [])])) {
     const committed = base.get(path);
     const isWritable = committed !== undefined && !committed.isHidden && (committed.bytes ?? 0) <= MAX_FILE_BYTES;
-    const text = files.has(path) ? files.get(path) : isWritable && (await committed.read());
+    const text = files.has(path) ? files.get(path) : isWritable && (await readRawFile(committed));
     if (typeof text !== 'string') continue;
     const readBefore = async () =>
-      pull?.paths.includes(path) ? pull.commits && read({ path, ref: pull.commits.base }) : committed?.read();
+      pull?.paths.includes(path) ? pull.commits && read({ path, ref: pull.commits.base }) : readRawFile(committed);
     const { doubts } = await checkSyntax({ path, text }, readBefore, syntax);
     changed.push({ path, text, doubts, readBefore });
   }

@@ -1,5 +1,5 @@
 import { computeDigest } from '#protocols/ids.ts';
-import type { Workspace } from '#roles/ports/code/workspace.ts';
+import type { SealedWorkspace } from '../../../context/gate/gate-workspace.ts';
 import type { Doubt } from '../../../repository/code/syntax-errors.ts';
 import { writeFiles } from '../workbench.ts';
 import type { ChangedFile } from './doubted-files.ts';
@@ -23,7 +23,7 @@ const REJECTION = /^rejected (\d+) (\d+) (-?\d+) (.*)/gm;
 export async function findPythonErrors(
   files: readonly ChangedFile[],
   changes: ReadonlyMap<string, string | null>,
-  workspace: Workspace,
+  workspace: SealedWorkspace,
   signal: AbortSignal,
 ): Promise<Doubt[]> {
   const compile = async (sources: readonly Source[]): Promise<Doubt[]> => {

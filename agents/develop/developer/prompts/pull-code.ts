@@ -1,5 +1,6 @@
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { loadFileRules } from '../../../context/gate/file-rules.ts';
+import { gateFiles } from '../../../context/gate/gate-workspace.ts';
 import { filterReadableFiles } from '../../../context/task/reviewed-paths.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { formatTextResult } from '../../../context/tools/tool-result.ts';
@@ -29,16 +30,13 @@ export async function showDiff(review: ReviewFeedback, bytes: number, { toolCont
 /** Shows the lines that the remarks are about, which the diff may not contain. */
 export async function showRemarkLines(review: ReviewFeedback, bytes: number, step: DeveloperStep): Promise<string> {
   const { redact } = step.toolContext;
-  const { isReadable, show } = await loadFileRules(step.toolContext);
   const excerpts: string[] = [];
   for (const place of new Set(review.remarks.flatMap((remark) => remark.place ?? []))) {
     const [, path = '', first, last = first] = PLACE.exec(place) ?? [];
-    const text = path !== '' && isReadable(path) ? await readAtHead(path, review, step) : undefined;
+    const text = path !== '' ? await readAtHead(path, review, step) : undefined;
     if (text === undefined) continue;
     // The whole file is masked, because the lines may be within a private key.
-    const lines = redact(cleanPlain(show(path, text)).value)
-      .replace(/\n$/, '')
-      .split('\n');
+    const lines = redact(cleanPlain(text).value).replace(/\n$/, '').split('\n');
     const from = Math.max(1, Number(first) - SURROUNDING_LINES);
     const numbered = lines.slice(from - 1, Number(last) + SURROUNDING_LINES).map((line, at) => `${from + at}: ${line}`);
     excerpts.push([`=== ${place}`, ...numbered].join('\n'));
@@ -51,6 +49,6 @@ export async function showRemarkLines(review: ReviewFeedback, bytes: number, ste
 /** During a merge, the workspace starts from the base branch instead of the head. */
 async function readAtHead(path: string, { merge }: ReviewFeedback, { toolContext, parts }: DeveloperStep) {
   const { forge, repository, signal } = toolContext;
-  if (merge === undefined) return (await parts.workspace.baseFiles()).find((file) => file.path === path)?.read();
+  if (merge === undefined) return gateFiles(await parts.workspace.baseFiles(), await loadFileRules(toolContext))(path);
   return (await unlessRefused(forge?.file({ repository, path, ref: merge.head }, signal), signal))?.text;
 }

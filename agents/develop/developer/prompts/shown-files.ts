@@ -1,4 +1,5 @@
 import { loadFileRules } from '../../../context/gate/file-rules.ts';
+import { gateFiles } from '../../../context/gate/gate-workspace.ts';
 import { classifyPath } from '../../../runtime/rules/paths.ts';
 import { type DeveloperState, listOwnChanges } from '../state.ts';
 import { EMPTY_DRAFT, listOpenedFiles, toChanges } from '../tools/conversation.ts';
@@ -31,7 +32,7 @@ const READ_HINT = 'Use read_file for the lines that you need.';
 export async function showFiles(state: DeveloperState, query: FileQuery, step: DeveloperStep): Promise<ShownFiles> {
   const changes = [...state.changes, ...toChanges(state.dialogue?.draft ?? EMPTY_DRAFT, '')];
   const { files, base } = await applyToWorkspaceBase(changes, step.parts);
-  const { isReadable, show } = await loadFileRules(step.toolContext);
+  const read = gateFiles(base.values(), await loadFileRules(step.toolContext), files);
   const requested = [...(state.wanted ?? []), ...(state.plan?.wants ?? [])];
   const generated = changes
     .slice(state.review?.merge?.seeds ?? state.review?.proofSeeds)
@@ -42,7 +43,6 @@ export async function showFiles(state: DeveloperState, query: FileQuery, step: D
   const omitted: string[] = [];
   let remaining = Math.min(MAX_SHOWN_BYTES, query.bytes);
   const findReasonToOmit = (path: string, text: string) => {
-    if (!isReadable(path)) return 'excluded';
     if (text.includes('\0')) return 'binary';
     const isRequested = requested.includes(path);
     if (!isRequested && (classifyPath(path).has('lock') || generated.includes(path))) return 'generated';
@@ -52,14 +52,14 @@ export async function showFiles(state: DeveloperState, query: FileQuery, step: D
   const unopened = listAffectedPaths(state, query).filter((path) => !opened.includes(path));
   for (const path of new Set([...requested, ...unopened])) {
     if (query.seen?.includes(path)) continue;
-    const text = files.has(path) ? files.get(path) : await base.get(path)?.read();
-    if (typeof text !== 'string') continue;
-    const reason = findReasonToOmit(path, text);
-    if (reason !== undefined) {
+    if (files.has(path) ? files.get(path) === null : !base.has(path)) continue;
+    const text = await read(path);
+    const reason = text === undefined ? 'excluded' : findReasonToOmit(path, text);
+    if (text === undefined || reason !== undefined) {
       omitted.push(`${path} (${reason})`);
       continue;
     }
-    texts.set(path, show(path, text));
+    texts.set(path, text);
     remaining -= Buffer.byteLength(text);
   }
   const { redact } = step.parts;

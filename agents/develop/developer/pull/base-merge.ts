@@ -1,6 +1,6 @@
 import { sumBy } from '#lib/sum.ts';
 import type { StepResult, Workflow } from '#roles/general/workflow/workflow.ts';
-import type { Workspace } from '#roles/ports/code/workspace.ts';
+import type { SealedWorkspace } from '../../../context/gate/gate-workspace.ts';
 import { listChangedPaths } from '../../../context/gate/list-paths.ts';
 import { renderCode } from '../../../context/markdown/outgoing.ts';
 import { createStepContext } from '../../../context/task/step-context.ts';
@@ -116,7 +116,7 @@ function openAt(
   { base, suffix = '' }: { readonly base: string; readonly suffix?: string },
   work: AssignedTask,
   parts: DeveloperParts,
-): Promise<Workspace> {
+): Promise<SealedWorkspace> {
   const key = `${work.assignment.eventId} ${work.assignment.slot}${suffix}`;
   return openTaskWorkspace(parts.workspaces, { key, base, baseSha }, createStepContext(work, parts));
 }

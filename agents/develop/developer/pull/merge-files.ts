@@ -1,9 +1,9 @@
-import type { BaseFile } from '#roles/ports/code/workspace.ts';
+import { readRawFile, type SealedFile } from '../../../context/gate/gate-workspace.ts';
 import { mergeTexts } from '../../../repository/diff/merge-texts.ts';
 import { findProtectionReason } from '../protected-paths.ts';
 
 /** The files of three commits: the last common one, the head of a pull request, and the tip of its base. */
-export type MergeTrees = Readonly<Record<'old' | 'ours' | 'theirs', readonly BaseFile[]>>;
+export type MergeTrees = Readonly<Record<'old' | 'ours' | 'theirs', readonly SealedFile[]>>;
 
 export interface MergedFiles {
   /** What differs from the tip of the base; null if it is removed. */
@@ -31,14 +31,14 @@ export async function mergeFiles(paths: readonly string[], trees: MergeTrees): P
     const sides = [trees.old, trees.ours, trees.theirs].map((tree) => tree.find((file) => file.path === path));
     const [old, ours, theirs] = sides;
     if (old === undefined && ours === undefined) return { path, why: 'is a symlink or a submodule' };
-    const isExecutable = (file?: BaseFile) => file?.executable === true;
+    const isExecutable = (file?: SealedFile) => file?.executable === true;
     if (ours !== undefined && isExecutable(ours) !== isExecutable(old) && isExecutable(ours) !== isExecutable(theirs))
       return { path, why: 'has a changed file mode' };
     if (ours?.hash === theirs?.hash) continue;
     if (findProtectionReason(path) !== undefined) return { path, why: 'is protected' };
     if (sides.some((file) => file?.isHidden)) return { path, why: 'is excluded, and not in `reviews.allowInTests`' };
     if (sides.some((file) => (file?.bytes ?? 0) > MAX_FILE_BYTES)) return { path, why: 'is too large' };
-    const texts = await Promise.all(sides.map((file) => file?.read()));
+    const texts = await Promise.all(sides.map((file) => readRawFile(file)));
     if (texts.some((text) => /[\0\uFFFD]/.test(text ?? ''))) return { path, why: 'is not text' };
     const { text, isConflict } = mergeTexts({ old: texts[0], ours: texts[1], theirs: texts[2] });
     if (text !== texts[2]) files.set(path, text ?? null);

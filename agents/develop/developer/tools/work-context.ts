@@ -1,6 +1,7 @@
 import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
 import { splitLines } from '#roles/text/diff/hunks.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
+import { gateView } from '../../../context/task/gate-view.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
 import { mapLineIndexes } from '../../../repository/diff/line-indexes.ts';
 import { revertChange } from '../../../runtime/tools/files/base-file.ts';
@@ -37,7 +38,7 @@ export function viewWorkingCopy(copy: WorkingCopy, { sha, pull }: WorkBase, tool
     commits: pull?.commits,
     isPullRequest: true,
   });
-  return {
+  const raw: Omit<FileView, 'isGated'> = {
     listPaths: async () => ({ items: copy.listPaths(), cut: false }),
     read: async (path) => {
       if (copy.isTooLarge(path)) return { refusal: `${TOO_LARGE}.` };
@@ -67,6 +68,7 @@ export function viewWorkingCopy(copy: WorkingCopy, { sha, pull }: WorkBase, tool
       return commit.listCommits({ ...query, lines: { from: first + 1, to: last + 1 } });
     },
   };
+  return gateView(raw, toolContext);
 }
 
 async function readFiles(paths: readonly string[], copy: WorkingCopy): Promise<ReadonlyMap<string, string>> {

@@ -1,6 +1,7 @@
 import { sumBy } from '#lib/sum.ts';
 import { hasCode } from '#protocols/errors.ts';
-import type { BaseFile, Workspace } from '#roles/ports/code/workspace.ts';
+import type { Workspace } from '#roles/ports/code/workspace.ts';
+import { readRawFile, type SealedFile, unsealWorkspace } from '../../../context/gate/gate-workspace.ts';
 import type { Doubt } from '../../../repository/code/syntax-errors.ts';
 import type { Change, FileEdit } from '../form.ts';
 import { isProtectedFile } from '../protected-paths.ts';
@@ -21,7 +22,7 @@ export const TOO_LARGE = `the file has more than ${MAX_FILE_BYTES} bytes`;
 export class WorkingCopy {
   /** Files whose edit or removal was rejected, and is left to a person. */
   readonly refused = new Set<string>();
-  readonly #base: ReadonlyMap<string, BaseFile>;
+  readonly #base: ReadonlyMap<string, SealedFile>;
   readonly #files: Map<string, string | null>;
   readonly #parts: WorkbenchParts;
   #draft: Draft;
@@ -62,8 +63,8 @@ export class WorkingCopy {
   }
 
   /** Reads a file without the changes and the draft. */
-  async readCommitted(path: string): Promise<string | undefined> {
-    return this.#base.get(path)?.read();
+  readCommitted(path: string): Promise<string | undefined> {
+    return readRawFile(this.#base.get(path));
   }
 
   /** Whether a file of the base is too large to be read. */
@@ -101,7 +102,7 @@ export class WorkingCopy {
   async checkOut(): Promise<Workspace> {
     if (!this.#isCheckedOut) await writeFiles(this.#files, this.#parts.workspace);
     this.#isCheckedOut = true;
-    return this.#parts.workspace;
+    return unsealWorkspace(this.#parts.workspace);
   }
 
   async #apply(path: string, step: Draft, draft: Draft): Promise<string | undefined> {
@@ -136,7 +137,7 @@ export class WorkingCopy {
 }
 
 interface WorkingCopyContent {
-  readonly base: ReadonlyMap<string, BaseFile>;
+  readonly base: ReadonlyMap<string, SealedFile>;
   readonly files: ReadonlyMap<string, string | null>;
   readonly draft: Draft;
 }

@@ -8,7 +8,7 @@ import type { FileView } from '../../../context/task/file-view.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
 import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
 import { defineTool, type TextResult, type Tool } from '../../../context/tools/tool.ts';
-import { viewFiles } from './view-files.ts';
+import { viewCommit } from './view-files.ts';
 
 /** A line break would begin another pattern, and no argument of a process can hold NUL. */
 export const OneLineSchema = z
@@ -81,8 +81,8 @@ async function resolveRef({
 }
 
 export async function createFileContext(toolContext: ToolContext): Promise<FileContext> {
-  const rules = await loadFileRules(toolContext);
-  return { ...toolContext, files: viewFiles(toolContext, rules), isReadable: rules.isReadable };
+  const { isReadable } = await loadFileRules(toolContext);
+  return { ...toolContext, files: toolContext.workingFiles ?? viewCommit(toolContext), isReadable };
 }
 
 /** Reports a failure, such as a bad pattern or a rejected fetch, to the model. The task waits for an outage. */

@@ -55,9 +55,7 @@ export async function searchLines(
   if (found.isSelectionEmpty) return NO_FILE_REFUSAL;
   const readFiles = async (paths: readonly string[]) =>
     new Map([...(await found.readFiles(paths)), ...(found.decoded ?? [])]);
-  const readable = new Set([...new Set(found.items.map(({ path }) => path))].filter(isReadable));
-  const candidates = found.items.filter(({ path }) => readable.has(path));
-  const kept = await dropSecretMatches(candidates, { ...found, readFiles }, redact);
+  const kept = await dropSecretMatches(found.items, { ...found, readFiles }, redact);
   const matches = kept.length > MAX_MATCHES ? putDefinitionsFirst(kept, pattern) : kept;
   const gaps = [...(found.cut ? [CUT_NOTE] : []), ...(found.isPosix ? [POSIX_NOTE] : [])];
   if (matches.length === 0 && gaps.length === 0)

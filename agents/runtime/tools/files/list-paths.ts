@@ -9,9 +9,9 @@ const MAX_ENTRIES = 200;
 export const LIST_PATHS = defineFileTool(
   'Lists files. below: a directory, or a glob such as *.ts or src/**/*cart*. In a long list, directories are collapsed.',
   z.strictObject({ below: PlaceSchema.optional() }),
-  async ({ below = '' }, { files, isReadable, redact }) => {
+  async ({ below = '' }, { files, redact }) => {
     const { items, cut } = await files.listPaths();
-    const paths = selectPaths(below, [...new Set(items)].filter(isReadable));
+    const paths = selectPaths(below, [...new Set(items)]);
     if (paths.length === 0)
       return cut ? { refusal: `No listed file matches. ${INCOMPLETE_LIST_NOTE}`, isUnreadable: true } : NO_FILE_REFUSAL;
     const entries = collapseDirectories(paths);

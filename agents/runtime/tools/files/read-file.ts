@@ -48,18 +48,17 @@ export async function readLines(
 
 async function explainMissingFile(
   path: string,
-  { files, isReadable, redact }: FileContext,
+  { files, redact }: FileContext,
   directoryHint: string,
 ): Promise<ToolRefusal> {
   const { items } = await files.listPaths();
-  if (items.some((each) => each.startsWith(`${path}/`) && isReadable(each)))
-    return { refusal: `${path} is a directory. ${directoryHint}` };
+  if (items.some((each) => each.startsWith(`${path}/`))) return { refusal: `${path} is a directory. ${directoryHint}` };
   const missing = `There is no file ${path}.`;
   const stem = toStem(path);
   const segments = new Set(path.split('/'));
   const countShared = (other: string) => other.split('/').filter((segment) => segments.has(segment)).length;
   const similar = items
-    .filter((each) => toStem(each) === stem && isReadable(each))
+    .filter((each) => toStem(each) === stem)
     .sort((a, b) => countShared(b) - countShared(a))
     .slice(0, MAX_SIMILAR_PATHS);
   if (similar.length === 0) return { refusal: missing };

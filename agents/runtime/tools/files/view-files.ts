@@ -1,15 +1,7 @@
 import { MeshError } from '#protocols/errors.ts';
-import type { FileRules } from '../../../context/gate/file-rules.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
-import { gateView } from '../../../context/task/gate-view.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
 import { fetchChangedFiles } from '../../../repository/diff/changed-files.ts';
-
-/** Returns the files that the agent sees. */
-export function viewFiles(toolContext: ToolContext, rules: FileRules): FileView {
-  const { workingFiles } = toolContext;
-  return workingFiles === undefined ? viewCommit(toolContext) : gateView(workingFiles, rules);
-}
 
 /** Reads `ref`: single files from the forge, so that they need no clone, and searches with git. */
 export function viewCommit(toolContext: ToolContext): FileView {
@@ -17,6 +9,7 @@ export function viewCommit(toolContext: ToolContext): FileView {
   const forge = () => toolContext.forge ?? failWithout('the forge');
   const git = () => toolContext.git ?? failWithout('git');
   return {
+    isGated: true,
     listPaths: () => forge().paths({ repository, ref }, signal),
     read: async (path) => {
       const file = await forge().file({ repository, path, ref }, signal);

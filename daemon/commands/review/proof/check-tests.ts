@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { relative, resolve } from 'node:path';
+import type { SealedWorkspaces } from '#agents/context/gate/gate-workspace.ts';
 import { loadSettingsWithProblems } from '#agents/context/settings/repository-settings.ts';
 import { createStepContext, pinToHead, type StepContext } from '#agents/context/task/step-context.ts';
 import { createDefaultParts } from '#agents/handlers.ts';
@@ -21,7 +22,6 @@ import { MeshError } from '#protocols/errors.ts';
 import { DEVELOPER } from '#protocols/generals.ts';
 import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
 import { NO_REVIEW_DEFAULTS } from '#protocols/repositories/review-defaults.ts';
-import type { Workspaces } from '#roles/ports/code/workspace.ts';
 import { OwnSecrets } from '#roles/text/secrets/own-secrets.ts';
 import { createRedactor } from '#roles/text/secrets/redact.ts';
 import { createRuntime } from '../../../adapters/runtime/runtime.ts';
@@ -111,7 +111,7 @@ function createStep({ pull, forge }: TestTarget, { config, runtime, redact, sign
 async function checkFile(
   named: string | undefined,
   { pull }: TestTarget,
-  workspaces: Workspaces,
+  workspaces: SealedWorkspaces,
   pinned: StepContext,
   onProgress: (text: string) => void,
 ): Promise<Checked> {

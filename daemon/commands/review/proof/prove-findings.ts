@@ -1,4 +1,5 @@
 import type { SealedForge } from '#agents/context/gate/forge-methods.ts';
+import type { SealedWorkspaces } from '#agents/context/gate/gate-workspace.ts';
 import { createStepContext, pinToHead } from '#agents/context/task/step-context.ts';
 import type { HandlerParts } from '#agents/handlers.ts';
 import type { ProofStep } from '#agents/proof/checkout.ts';
@@ -21,7 +22,6 @@ import { DEVELOPER } from '#protocols/generals.ts';
 import { buildSlotId } from '#protocols/ids.ts';
 import type { Proof } from '#protocols/work/proof.ts';
 import { MAX_PROOFS } from '#roles/policy/proof.ts';
-import type { Workspaces } from '#roles/ports/code/workspace.ts';
 import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { WithWorkspaces } from './workspaces.ts';
 
@@ -60,7 +60,7 @@ export async function proveFindings(run: ProofRun, parts: ProofParts): Promise<r
   }
 }
 
-async function proveEach(remarks: readonly Remark[], workspaces: Workspaces, run: ProofRun, parts: ProofParts) {
+async function proveEach(remarks: readonly Remark[], workspaces: SealedWorkspaces, run: ProofRun, parts: ProofParts) {
   const { pull, event, signal, onProgress } = run;
   const general = { name: DEVELOPER, specialisations: [], concurrency: 1, capacity: 1 };
   const task = { eventId: event.id, slot: buildSlotId(DEVELOPER) };

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toFileRules } from '../../../../agents/context/gate/file-rules.ts';
 import { gateForge } from '../../../../agents/context/gate/gate-forge.ts';
+import { gateFiles } from '../../../../agents/context/gate/gate-workspace.ts';
 import { listChangedPaths } from '../../../../agents/context/gate/list-paths.ts';
 import { loadAddedExclusions } from '../../../../agents/context/settings/added-exclusions.ts';
 import { loadKeyMask } from '../../../../agents/context/task/key-mask.ts';
@@ -56,6 +57,20 @@ test('gate / a list of changed paths has the excluded ones, and no patch (T17)',
   assert.deepEqual((await listChangedPaths(at, forge, signal)).items, [
     { path: 'private/a.ts', previousPath: undefined, status: 'added' },
   ]);
+});
+
+test('gate / the files of a workspace obey the rules, also once they are rewritten (T17)', async () => {
+  const files = Object.entries(FILES).map(([path, text]) => ({
+    path,
+    hash: '',
+    executable: false,
+    read: async () => text,
+  }));
+  const readAll = (written?: ReadonlyMap<string, string | null>) =>
+    Promise.all(Object.keys(FILES).map(gateFiles(files, toFileRules(PATTERNS), written)));
+  assert.deepEqual(await readAll(), [`NAME=${KEY_MASK}\n`, 'NAME=shown\n', undefined]);
+  const written = new Map(Object.entries({ '.env': 'PASSWORD=hunter2\n', 'ci/test.env': null, 'private/a.ts': 'x' }));
+  assert.deepEqual(await readAll(written), [`PASSWORD=${KEY_MASK}\n`, undefined, undefined]);
 });
 
 test('gate / a search cannot guess a value (T17)', async () => {
