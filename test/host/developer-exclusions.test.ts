@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
 import { test } from 'node:test';
 import { KEY_MASK } from '../../protocols/secrets/replace-secrets.ts';
 import { MemoryForge } from '../fakes/memory-forge.ts';
 import { type Said, ScriptedModel } from '../fakes/scripted-model.ts';
+import { findKeyParts, KEY_FILES, KEYS, PRINT_KEY_FILES } from '../support/key-files.ts';
 import { changing, developWith, GO_DEADLINE_MS, planning, whole } from './developer-script.ts';
 import { BRANCH, withRepository } from './developer-world.ts';
 import { needTool } from './need.ts';
@@ -108,25 +110,64 @@ test('host / developer / a Go repository that excludes vendor/ and its generated
   });
 });
 
-test('host / developer / tests read a tracked .env, and neither the model nor the commit gets its values', async () => {
-  const key = 'wombat-quince-harbour';
-  const readsKey = nodeTest(`/^MAILGUN=.{${key.length}}$/m.test(readFileSync('.env', 'utf8'))`);
+test('host / developer / tests read a tracked .env and a PEM key, and the model gets no part of them (T17)', async () => {
+  const { privateKey } = generateKeyPairSync('ed25519');
+  const pem = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+  const keyTests = {
+    'env.test.js': nodeTest("/^MAILGUN_KEY=\\w{24}$/m.test(readFileSync('.env', 'utf8'))"),
+    'pem.test.js': nodeTest("process.getBuiltinModule('crypto').createPrivateKey(readFileSync('sign.pem'))"),
+  };
   const { sent, results, changed, pull } = await develop(
-    { ...APP, '.env': `MAILGUN=${key}\nPORT=8080\n`, 'env.test.js': readsKey },
+    { ...APP, ...KEY_FILES, ...keyTests, 'sign.pem': pem },
     planning({ wants: ['.env'] }),
     calling(
-      running('cat .env; . ./.env; echo "got $MAILGUN"; git show HEAD:.env'),
+      running(PRINT_KEY_FILES),
+      running('cat .env; node pem.test.js > /dev/null'),
       running('cp .env notes.txt'),
       ['write_file', { path: 'config.js', code: `export const key = '${KEY_MASK}';\n` }],
       ['read_file', { path: '.env' }],
-      ['grep', { pattern: 'MAILGUN=' }],
+      ['grep', { pattern: 'MAILGUN_KEY=' }],
     ),
     ADD_MEAN,
   );
-  assert.ok(!sent.includes(key));
-  assert.ok(results[0]?.includes(`MAILGUN=${KEY_MASK}\nPORT=8080\ngot ${KEY_MASK}\n`), String(results[0]));
-  assert.match(results[1] ?? '', /not kept: notes\.txt: .*a value from a key file/);
-  assert.match(results[2] ?? '', /masks a secret that you cannot see/);
+  assert.deepEqual(findKeyParts(sent, [...KEYS, pem.split('\n')[1] ?? '']), []);
+  assert.ok(results[1]?.includes(`PORT=8080\nMAILGUN_KEY=${KEY_MASK}\n`), String(results[1]));
+  assert.match(results[1] ?? '', /The tests that run after your answer get the real values/);
+  assert.match(results[2] ?? '', /not kept: notes\.txt: it has gained a mask/);
+  assert.match(results[3] ?? '', /masks a secret that you cannot see/);
   assert.equal(changed, 'A\tmean.js');
-  assert.match(pull, /These tests pass.*2 ran: 2 passed, 0 failed \|$/ms);
+  assert.match(pull, /These tests pass.*3 ran: 3 passed, 0 failed \|$/ms);
+});
+
+test('host / developer / the model edits a Secret, but cannot replace or uncover its values', async () => {
+  const path = 'k8s/db.yaml';
+  const replacing = (search: string, replace: string): Call => ['edit_file', { path, edits: [{ search, replace }] }];
+  const rewriting: Call = ['write_file', { path, code: 'kind: Secret\nstringData:\n  dsn: other\n' }];
+  const { results, changed } = await develop(
+    { ...APP, ...KEY_FILES },
+    planning(),
+    calling(['read_file', { path }]),
+    calling(rewriting, replacing('kind: Secret', 'kind: ConfigMap'), replacing('name: db', 'name: shop')),
+    ADD_MEAN,
+  );
+  for (const result of results.slice(1, 3)) assert.match(result, /its masked values are keys/);
+  assert.equal(changed, `M\t${path}\nA\tmean.js`);
+});
+
+test('host / developer / a named key file is shown whole, and a value that the source contains is no key', async () => {
+  const source = 'export const check_password_hash = 1;\n';
+  const { results, changed } = await develop(
+    {
+      ...APP,
+      '.mindmesh.yaml': 'reviews:\n  paths: ["**", ci.env]\n',
+      'ci.env': KEY_FILES['.env'],
+      '.env.test': 'DATABASE_PASSWORD=password\n',
+      'login.js': source,
+    },
+    planning(),
+    calling(running('cat login.js; cut -d= -f2 ci.env; echo \'<input type="password">\' > login.snap')),
+    ADD_MEAN,
+  );
+  assert.ok(results[0]?.includes(`${source}8080\n${KEYS[0]}\n`), String(results[0]));
+  assert.equal(changed, 'A\tlogin.snap\nA\tmean.js');
 });

@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/adapters/sandbox/workspace/git-workspaces.ts';
+import { KEY_MASK } from '../../protocols/secrets/replace-secrets.ts';
 import type { Workspace, WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
 import { Checkout } from '../support/checkout.ts';
 import { startGitServer } from '../support/git-server.ts';
+import { findKeyParts, KEY_FILES, PRINT_KEY_FILES } from '../support/key-files.ts';
 import { LFS_ATTRIBUTES, toLfsObject, toLfsPointer } from '../support/lfs.ts';
 import { never } from './build-world.ts';
 import { needTool } from './need.ts';
@@ -98,9 +100,51 @@ test('host / checkout / tests have its LFS content, which is verified and never 
       { path: 'absent.dat', text: null },
       { path: 'a', text: 'a\n' },
     ],
-    unreadable: ['copy.dat', 'rates.dat'],
+    dropped: ['copy.dat', 'rates.dat'].map((path) => ({ path, reason: 'it is stored in Git LFS' })),
   });
   assert.equal(await workspace.diff(), '');
+});
+
+test('host / checkout / a command gets no key of a submodule, of a large file, or of a changed Secret (T17)', async (t) => {
+  using app = new Checkout();
+  using library = new Checkout();
+  library.commit(KEY_FILES);
+  app.git([...SUBMODULE, 'add', library.dir, 'lib']);
+  app.commit({ 'a.tfstate': KEY_FILES['.env'] + ' '.repeat(9 * 2 ** 20) });
+  for (const setup of [[], ['true']]) {
+    const workspace = await open(t, app, { setup });
+    await workspace.write('new.yaml', `${KEY_FILES['k8s/db.yaml']}type: Opaque\n`);
+    const { output, exitCode } = await sh(workspace, PRINT_KEY_FILES);
+    assert.deepEqual([exitCode, findKeyParts(output)], [0, []], output);
+    assert.equal((await sh(workspace, 'cat a.tfstate; grep PORT lib/.env')).output, `${KEY_MASK}PORT=8080\n`);
+  }
+});
+
+test('host / checkout / no change of a command has a key or a mask, or replaces a key', async (t) => {
+  using app = new Checkout();
+  app.commit(KEY_FILES);
+  const workspace = await open(t, app, { setup: ['echo "key: $(tail -1 .env)" > built'] });
+  const [masked, mask] = [
+    'it holds keys, and the command saw only a masked copy',
+    'it has gained a mask in place of a key',
+  ];
+  const cases = {
+    'touch .env k8s/db.yaml': {},
+    'sed -i s/db/other/ k8s/db.yaml': { 'k8s/db.yaml': masked },
+    'echo "kind: Secret" > k8s/db.yaml': { 'k8s/db.yaml': masked },
+    'mv k8s/db.yaml moved.yaml': { 'k8s/db.yaml': masked, 'moved.yaml': mask },
+    'tr -d "[]" < k8s/db.yaml | fold -sw 20 > formatted.yaml': { 'formatted.yaml': mask },
+    'base64 -w0 .env > encoded': { encoded: mask },
+    'cp built copy': { copy: 'it has gained a value from a key file' },
+    'printf "\\377" > binary; head -c 3000000 /dev/zero > large': {
+      binary: 'it is not UTF-8 text',
+      large: 'it is too large or cannot be read',
+    },
+  };
+  for (const [script, reasons] of Object.entries(cases)) {
+    const dropped = Object.entries(reasons).map(([path, reason]) => ({ path, reason }));
+    assert.deepEqual((await sh(workspace, script, true)).changes, { files: [], dropped }, script);
+  }
 });
 
 test('host / checkout / git shows one commit with the files of the sandbox and the version, and nothing else', async (t) => {
@@ -125,7 +169,7 @@ test('host / checkout / git shows one commit with the files of the sandbox and t
   assert.equal((await sh(await open(t, app, { key: 'b' }), digest)).output, written.output);
 
   const { changes } = await sh(workspace, 'echo c > c.txt; git add c.txt; git stash list; git tag other', true);
-  assert.deepEqual(changes, { files: [{ path: 'c.txt', text: 'c\n' }], unreadable: [] });
+  assert.deepEqual(changes, { files: [{ path: 'c.txt', text: 'c\n' }], dropped: [] });
 });
 
 test('host / checkout / excluded files are in no submodule, LFS file or git object, also during setup', async (t) => {

@@ -6,7 +6,6 @@ import { LOG_GAP } from '#roles/text/ci-log.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { isPathSelected } from '#roles/text/patterns/selection.ts';
 import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
-import { toFileRules } from '../../context/gate/file-rules.ts';
 import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { bypassGate } from '../../context/gate/gate-forge.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
@@ -21,7 +20,7 @@ import { isMeshCheck } from './check-report.ts';
 import { excerptLog, identifyFailures } from './log-excerpt.ts';
 
 type AtCommit = { readonly repository: string; readonly head: { readonly sha: string } };
-type CheckParts = Pick<AgentParts, 'redact' | 'reviewDefaults'> & { readonly forge: SealedForge };
+type CheckParts = Pick<AgentParts, 'redact' | 'reviewDefaults' | 'git'> & { readonly forge: SealedForge };
 
 export const FIX_CHECKS_PROMPT =
   'Checks failed on the latest commit. Fix what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
@@ -66,7 +65,7 @@ export async function readFailedChecks(
   failed: readonly ForgeCheck[],
   { repository, head }: AtCommit,
   { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
-  { forge, redact, reviewDefaults }: CheckParts,
+  { forge, git, redact, reviewDefaults }: CheckParts,
 ): Promise<FailedChecks> {
   if (failed.length === 0) return { text: '', caveats: [], readLog: async () => undefined };
   const { branch } = locateEvent(event);
@@ -74,8 +73,8 @@ export async function readFailedChecks(
   const exclusions = read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!'));
   const hideKeys = await loadKeyMask(
     { repository, ref: head.sha },
-    toFileRules(read.settings.reviews.paths),
-    forge,
+    read.settings.reviews.paths,
+    { forge, git },
     signal,
   );
   // Masks before truncating, because a partial secret is not recognised.

@@ -1,4 +1,5 @@
 import type { WorkspaceSpec } from '#roles/ports/code/workspace.ts';
+import { loadFileRules } from '../../context/gate/file-rules.ts';
 import type { SealedWorkspace, SealedWorkspaces } from '../../context/gate/gate-workspace.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
@@ -20,6 +21,7 @@ export async function openTaskWorkspace(
   const { repository, signal } = toolContext;
   const { image, services, setup } = await loadRepositorySettings(toolContext);
   const exclusions = await loadExclusions(toolContext);
+  const access = await loadFileRules(toolContext);
   const approver = await findApproverLogin(task.event, parts.tables);
-  return workspaces.open({ ...place, repository, image, services, setup, exclusions, approver }, signal);
+  return workspaces.open({ ...place, repository, image, services, setup, exclusions, access, approver }, signal);
 }

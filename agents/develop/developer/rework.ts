@@ -1,6 +1,8 @@
 import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
+import type { BaseFile } from '#roles/ports/code/workspace.ts';
+import { maskKeys } from '#roles/text/secrets/mask-keys.ts';
 import { detectBlockedSecrets, findMasks, type Redact } from '#roles/text/secrets/redact.ts';
 import { checkSyntax, type Doubt, describeSyntaxProblem } from '../../repository/code/syntax-errors.ts';
 import { applyEdit } from './apply-edits.ts';
@@ -26,8 +28,7 @@ export interface AppliedChanges {
 export interface ApplyChangesParts {
   /** Returns the text of a file at the base; undefined if there is none. @throws MeshError `path-outside` */
   base(path: string): Promise<string | undefined>;
-  /** Whether the sandbox hides a file of the base. */
-  isHidden?(path: string): boolean;
+  describeBase?(path: string): Pick<BaseFile, 'isHidden' | 'mayMask'> | undefined;
   /** As in `Workspace`. */
   findWriteObstacle?(path: string): Promise<string | undefined>;
   readonly syntax: Syntax;
@@ -65,8 +66,12 @@ class FileOverlay {
     await this.#change(edit.path, async (current) => {
       const { path } = edit;
       const obstacle = await this.#parts.findWriteObstacle?.(path);
-      if (obstacle === undefined) return applyEdit(current, edit);
-      throw new MeshError('edit-refused', { path, problem: `it ${obstacle}, so a person must change it` });
+      const refuse = (problem: string) => new MeshError('edit-refused', { path, problem });
+      if (obstacle !== undefined) throw refuse(`it ${obstacle}, so a person must change it`);
+      const text = applyEdit(current, edit);
+      if (edit.madeBy === undefined && (await this.#losesKey(path, current, text)))
+        throw refuse('its masked values are keys that you cannot see: leave these lines, and edit only others');
+      return text;
     });
   }
 
@@ -107,6 +112,14 @@ class FileOverlay {
     }
   }
 
+  /** Whether a line that is masked in the base would be replaced, removed or no longer masked. */
+  async #losesKey(path: string, current: string | undefined, text: string): Promise<boolean> {
+    if (!this.#parts.describeBase?.(path)?.mayMask) return false;
+    const base = (await this.#parts.base(path)) ?? '';
+    const keys = listMaskedLines(path, base).intersection(listMaskedLines(path, current ?? base));
+    return !keys.isSubsetOf(listMaskedLines(path, text));
+  }
+
   async #change(path: string, transform: (current: string | undefined) => Promise<string | null>): Promise<void> {
     const why = findProtectionReason(path, this.#parts.ruleFiles);
     if (why !== undefined) {
@@ -114,7 +127,7 @@ class FileOverlay {
       return;
     }
     // Before the edit is tried, because its outcome would show what the file contains.
-    if (this.#parts.isHidden?.(path)) {
+    if (this.#parts.describeBase?.(path)?.isHidden) {
       const what = `agents may not change this file: \`reviews.paths\` excludes it. ${ALLOW_IN_TESTS_FIX}`;
       this.problems.push({ path, what, isHidden: true });
       return;
@@ -128,4 +141,9 @@ class FileOverlay {
       this.problems.push({ path, what: errorMessage(error) });
     }
   }
+}
+
+function listMaskedLines(path: string, text: string): Set<string> {
+  const masked = maskKeys(path, text).split('\n');
+  return new Set(text.split('\n').flatMap((line, index) => (line === masked[index] ? [] : line.trim())));
 }

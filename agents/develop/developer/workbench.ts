@@ -121,6 +121,7 @@ export async function runSuite(
     argv,
     ...(folder !== '' && { folder }),
     ...limits,
+    needsKeys: true,
     keepBytes: getOutputLimit(suite, limits.keepBytes),
   };
   const result = await workspace.run(command, signal);
@@ -209,9 +210,9 @@ export async function applyToWorkspaceBase(
 ): Promise<AppliedToBase> {
   const base = new Map((await workspace.baseFiles()).map((file) => [file.path, file]));
   const read = (path: string) => readRawFile(base.get(path));
-  const isHidden = (path: string) => base.get(path)?.isHidden === true;
+  const describeBase = (path: string) => base.get(path);
   const findWriteObstacle = (path: string) => workspace.findWriteObstacle(path);
-  return { base, ...(await applyChanges(changes, { ...guards, base: read, isHidden, findWriteObstacle })) };
+  return { base, ...(await applyChanges(changes, { ...guards, base: read, describeBase, findWriteObstacle })) };
 }
 
 /** Whether only a person may write a file: it is protected, or writing text would damage it. */

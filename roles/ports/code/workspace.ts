@@ -30,6 +30,8 @@ export interface WorkspaceSpec extends TestEnvironment {
   readonly target?: { readonly ref: string; readonly sha: string };
   /** Decides which files commands do not see. Installations see only the manifests and lock files among them. */
   readonly exclusions?: Exclusions;
+  /** Default: a model may read every file that is not hidden, and all key files are masked. */
+  readonly access?: ModelAccess;
   /** Login of the person who approved the work. Only the private submodules that they may read are fetched. */
   readonly approver?: string;
   /** Path of the only file whose tests will run. Only their packages are installed. */
@@ -43,6 +45,13 @@ export interface Exclusions {
   readonly id: string;
   /** Returns the paths of the files to hide. */
   selectHidden(tree: FileTree): Promise<readonly string[]>;
+}
+
+/** What a model may see of the files that are not hidden. */
+export interface ModelAccess {
+  isReadable(path: string): boolean;
+  /** Whether keys in the file are masked. */
+  mayMask(path: string): boolean;
 }
 
 /** The files of a commit. */
@@ -74,7 +83,7 @@ export interface Workspace {
    * Runs a command on a copy of the working tree, without network, with its own home directory and without the node's
    * environment. Whatever the command writes is discarded. This runs the repository's code, so the caller must ensure
    * that no untrusted author wrote it (T6). The packages that the manifests require are installed first. The copy has no
-   * hidden file, and the values of key files are masked in the result.
+   * hidden file, and by default only masked key files. Whole keys are always masked in the result.
    * @throws MeshError `sandbox-missing`
    */
   run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult>;
@@ -111,6 +120,8 @@ export interface BaseFile extends IndexedFile {
   readonly executable: boolean;
   /** Commands do not see the file, so nothing may change it. */
   readonly isHidden?: boolean;
+  /** As in `ModelAccess`. */
+  readonly mayMask?: boolean;
 }
 
 export interface SandboxCommand {
@@ -125,14 +136,16 @@ export interface SandboxCommand {
   readonly keepStartBytes?: number;
   /** The result has `changes` in place of `reports`. */
   readonly returnsChanges?: boolean;
+  /** The command gets the real key files. Only for the repository's tests, never for a command that a model wrote. */
+  readonly needsKeys?: boolean;
 }
 
 /** What a command did to the files that no `.gitignore` covers. Paths and texts are untrusted. */
 export interface CommandChanges {
   /** A removed file has no text. A file may have been written with the text that it had. */
   readonly files: readonly { readonly path: string; readonly text: string | null }[];
-  /** Files that are too large, not UTF-8 text or stored in Git LFS, or that gained a value of a key file. */
-  readonly unreadable: readonly string[];
+  /** Changes that must not be committed. A reason is a clause, such as `it is too large`. */
+  readonly dropped: readonly { readonly path: string; readonly reason: string }[];
 }
 
 export interface SandboxResult {

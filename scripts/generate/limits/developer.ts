@@ -19,6 +19,7 @@ import { MAX_SUBMODULES } from '../../../daemon/adapters/git/origin/submodules.t
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../../daemon/adapters/git/workspace-bounds.ts';
 import { SERVICE_START_MS } from '../../../daemon/adapters/sandbox/workspace/jobs/pod.ts';
 import { MAX_FOLDERS } from '../../../daemon/adapters/sandbox/workspace/packages/ecosystem.ts';
+import { MAX_KEY_COPIES } from '../../../daemon/adapters/sandbox/workspace/packages/masked-files.ts';
 import {
   MAX_DISK_SHARE,
   DEFAULT_BOUNDS as PACKAGE_CACHE,
@@ -70,6 +71,11 @@ export const DEVELOPER_LIMITS: Limits = {
     ['Test commands', count(MAX_SUITES), 'The rest are listed as not run.'],
     ['Directories with their own packages, per language except Go', count(MAX_FOLDERS), 'The rest are skipped.'],
     ['Submodules', count(MAX_SUBMODULES), 'The rest are skipped.'],
+    [
+      'Copies of key files that `setup` makes',
+      count(MAX_KEY_COPIES),
+      "For a model's commands, one mask replaces each of the others.",
+    ],
     ['Git LFS content', filesAndSize(LFS_BOUNDS.objects, LFS_BOUNDS.bytes), 'The other files stay pointers.'],
     ['Installed packages', `${size(PACKAGE_ROOM_BYTES)}, or \`sandbox.disk\` if larger`, 'The installation fails.'],
     [

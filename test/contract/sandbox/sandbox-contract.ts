@@ -9,9 +9,11 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { GitWorkspaces } from '../../../daemon/adapters/sandbox/workspace/git-workspaces.ts';
 import type { Sandboxes } from '../../../daemon/adapters/sandbox/workspace/sandbox.ts';
+import { KEY_MASK } from '../../../protocols/secrets/replace-secrets.ts';
 import type { SandboxCommand, Workspace, WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';
 import { startRegistry } from '../../host/package-sources.ts';
 import { makeBareRepository, startGitServer } from '../../support/git-server.ts';
+import { findKeyParts, KEY_FILES, KEYS, PRINT_KEY_FILES } from '../../support/key-files.ts';
 
 export const MEMORY_BYTES = 800 * 2 ** 20;
 export const never = new AbortController().signal;
@@ -33,6 +35,7 @@ export function useRepositories(getSandboxes: () => Sandboxes) {
   before(async () => {
     makeBareRepository(dir, 'acme/app', FILES);
     makeBareRepository(dir, 'acme/plain', { 'a.js': '' });
+    makeBareRepository(dir, 'acme/keys', KEY_FILES);
     servers.git = await startGitServer(dir);
     for (const name of ['npm', 'other'] as const) {
       const registry = await startRegistry(join(dir, name), join(dir, 'marker'));
@@ -128,8 +131,22 @@ export function sandboxContract(name: string, getSandboxes: () => Sandboxes): vo
         { path: 'old.txt', text: null },
         { path: 'src/new.txt', text: 'new\n' },
       ];
-      assert.deepEqual(changes, { files, unreadable: [] });
+      assert.deepEqual(changes, { files, dropped: [] });
     });
+
+    const copyKeys = 'mkdir out; cp tls.key out/; { echo A=1; cat .env; } > out/env; git gc --quiet';
+    for (const [when, setup] of Object.entries({ 'without setup': [], 'after setup has copied them': [copyKeys] }))
+      test(`gives tests the real key files, and other commands no part of a key, ${when} (T17)`, async () => {
+        const workspace = await open({ repository: 'acme/keys', setup });
+        const real = await sh(workspace, PRINT_KEY_FILES, { needsKeys: true });
+        assert.deepEqual(findKeyParts(real.output), KEYS);
+        const { output, exitCode } = await sh(workspace, PRINT_KEY_FILES);
+        assert.deepEqual([exitCode, findKeyParts(output)], [0, []], output);
+        const shown = await sh(workspace, 'git status --short -uno; git fsck; git show HEAD:.env');
+        assert.equal(shown.output, `PORT=8080\nMAILGUN_KEY=${KEY_MASK}\n`);
+        const whole = await sh(workspace, 'cut -d= -f2 .env', { needsKeys: true });
+        assert.equal(whole.output, `8080\n${KEY_MASK}\n`);
+      });
 
     test('lists the changes without the git settings of the command', async () => {
       const ignore = 'echo new.txt > /tmp/ignore; git config --global core.excludesFile /tmp/ignore';

@@ -87,13 +87,11 @@ async function adoptChanges({ changes }: SandboxResult, { copy, redact, noteWrit
   if (changes === undefined)
     return 'No changes were kept: the command was stopped, or its changes exceed the size limit.';
   const kept: string[] = [];
-  const dropped = changes.unreadable.map(
-    (path) => `not kept: ${path}: it is too large, not UTF-8 text, stored in Git LFS, or has a value from a key file`,
-  );
-  for (const path of changes.unreadable) if (await copy.isUnwritable(path)) copy.refused.add(path);
+  const dropped = changes.dropped.map(({ path, reason }) => `not kept: ${path}: ${reason}`);
+  for (const { path } of changes.dropped) if (await copy.isUnwritable(path)) copy.refused.add(path);
   for (const { path, text } of changes.files) {
     // Keeping only the first half of a move would lose the file.
-    if (text === null && changes.unreadable.length > 0 && (await copy.isUnwritable(path))) {
+    if (text === null && changes.dropped.length > 0 && (await copy.isUnwritable(path))) {
       copy.refused.add(path);
       dropped.push(`not kept: ${path}: it may have been moved to a file that is not kept`);
       continue;

@@ -111,9 +111,9 @@ export class WorkingCopy {
       this.refused.add(path);
     if (this.isTooLarge(path)) return TOO_LARGE;
     const base = (each: string) => this.read(each);
-    const isHidden = (each: string) => this.#base.get(each)?.isHidden === true;
+    const describeBase = (each: string) => this.#base.get(each);
     const findWriteObstacle = (each: string) => this.#parts.workspace.findWriteObstacle(each);
-    const parts = { ...this.#parts, base, isHidden, findWriteObstacle };
+    const parts = { ...this.#parts, base, describeBase, findWriteObstacle };
     const { files, problems, doubts } = await applyChanges(toChanges(step, ''), parts);
     if (problems.length > 0) return problems.map(({ what }) => what).join('; ');
     const text = files.get(path);

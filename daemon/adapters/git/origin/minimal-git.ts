@@ -36,7 +36,8 @@ export async function writeMinimalGit(git: Git, { tree, tag }: MinimalRepository
     `object ${commit}\ntype commit\ntag ${tag}\ntagger ${SIGNATURE}\n\n${tag}\n`,
   );
   for (const each of ['objects/pack', 'refs/heads', 'refs/tags']) await mkdir(join(dir, each), { recursive: true });
-  await git.run(['pack-objects', ...PACK_OPTIONS, join(dir, 'objects/pack/pack')], { input: `${annotation}\n` });
+  const pack = join(dir, 'objects/pack', toPackPrefix(tree));
+  await git.run(['pack-objects', ...PACK_OPTIONS, pack], { input: `${annotation}\n` });
   await git.run(['read-tree', tree], { env: { GIT_INDEX_FILE: join(dir, 'index') } });
   const files = {
     HEAD: `ref: ${BRANCH}`,
@@ -45,6 +46,11 @@ export async function writeMinimalGit(git: Git, { tree, tag }: MinimalRepository
     config: formatConfig(tree.length === 64),
   };
   for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), `${text}\n`);
+}
+
+/** Returns the start of the names of a tree's packs. */
+export function toPackPrefix(tree: string): string {
+  return `pack-${tree}`;
 }
 
 /** Keeps `git status` from listing files that differ from the commit, such as LFS content in place of its pointer. */

@@ -22,7 +22,7 @@ export const SubmodulesSchema = z.object({
   /** Paths of the excluded files that were removed. */
   hidden: z.array(z.string()),
   /** The path and the text of each file with keys. */
-  keyFiles: z.array(z.tuple([z.string(), z.string()])),
+  keyFiles: z.array(z.tuple([z.string(), z.string()]).readonly()),
 });
 export type Submodules = z.infer<typeof SubmodulesSchema>;
 
@@ -98,8 +98,7 @@ async function checkOutSubmodule(
   if ('skipped' in origin) return origin;
   const { sha } = submodule;
   const all = await listCommitFiles(sha, git);
-  const tree = toFileTree(git, all, `${path}/`);
-  const hidden = new Set(await exclusions?.selectHidden(tree));
+  const hidden = new Set(await exclusions?.selectHidden(toFileTree(git, all, `${path}/`)));
   for (const each of hidden) await rm(join(files, each), { force: true });
   const visible = all.filter((file) => !hidden.has(`${path}/${file.path}`));
   const pointers = (await findLfsFiles(git, visible, signal)).map((file) => ({
@@ -107,7 +106,7 @@ async function checkOutSubmodule(
     path: `${path}/${file.path}`,
   }));
   const { notes } = await lfs.writeFiles(pointers, origin, files, signal);
-  const keyFiles = await readKeyFiles(tree, hidden);
+  const keyFiles = await readKeyFiles(toFileTree(git, visible, `${path}/`));
   return { notes, hidden: [...hidden], keyFiles, nested: await listSubmodules({ git, sha, origin }, path) };
 }
 

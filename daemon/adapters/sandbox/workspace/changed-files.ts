@@ -38,13 +38,14 @@ function parseChanges(output: string): CommandChanges | undefined {
   const fields = output.split('\0');
   if (fields.pop() !== END || fields.length % 2 !== 0) return undefined;
   const files: CommandChanges['files'][number][] = [];
-  const unreadable: string[] = [];
+  const dropped: CommandChanges['dropped'][number][] = [];
   for (let at = 0; at < fields.length; at += 2) {
     const [path, content = ''] = [(fields[at] ?? '').slice('./'.length), fields[at + 1]];
     const bytes = Buffer.from(content, 'base64');
     if (content === REMOVED) files.push({ path, text: null });
-    else if (content.endsWith(TOO_LARGE) || bytes.includes(0) || !isUtf8(bytes)) unreadable.push(path);
+    else if (content.endsWith(TOO_LARGE)) dropped.push({ path, reason: 'it is too large or cannot be read' });
+    else if (bytes.includes(0) || !isUtf8(bytes)) dropped.push({ path, reason: 'it is not UTF-8 text' });
     else files.push({ path, text: bytes.toString('utf8') });
   }
-  return { files, unreadable };
+  return { files, dropped };
 }

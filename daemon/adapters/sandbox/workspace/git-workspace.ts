@@ -64,12 +64,13 @@ export class GitWorkspace implements Workspace {
   }
 
   async baseFiles(): Promise<readonly BaseFile[]> {
-    const { git } = this.#parts;
+    const { git, access } = this.#parts;
     const files = await this.#listBase();
     const hidden = await this.#states.listHidden();
     return files.map((file) => ({
       ...file,
       isHidden: hidden.has(file.path),
+      mayMask: access.mayMask(file.path),
       read: () => git.run(['cat-file', 'blob', file.hash]),
     }));
   }
@@ -96,15 +97,16 @@ export class GitWorkspace implements Workspace {
 
   async run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult> {
     const outcome = await this.#withState(signal, async (state) => {
-      const { run, ...missing } = await this.#parts.installer.prepare(state);
+      const shown = command.needsKeys ? undefined : await this.#states.maskKeyFiles(state);
+      const { run, masked = new Map(), ...missing } = await this.#parts.installer.prepare({ ...state, shown });
       const result = await this.#keepCommittable(
         (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' },
       );
       const hidden = [...(await this.#states.listHidden()), ...state.submodules.hidden];
       const notes = [...(result.notes ?? []), ...(missing.notes ?? [])];
       const whole = { ...result, ...missing, ...(notes.length > 0 && { notes }), ...(hidden.length > 0 && { hidden }) };
-      const masked = await maskResult(whole, await this.#states.loadKeyMask(state), state.working);
-      return explainResult(masked, this.#parts.sandbox.image, this.#options.unsupported);
+      const safe = await maskResult(whole, { files: state.working, masked, mask: state.keys.mask });
+      return explainResult(safe, this.#parts.sandbox.image, this.#options.unsupported);
     });
     return { exitCode: null, timedOut: false, output: '', ...outcome };
   }
@@ -121,7 +123,8 @@ export class GitWorkspace implements Workspace {
       this.#parts.git,
       own.filter(({ path }) => !inLfs.has(path)),
     );
-    return { ...result, changes: { files, unreadable: [...result.changes.unreadable, ...inLfs] } };
+    const dropped = [...inLfs].map((path) => ({ path, reason: 'it is stored in Git LFS' }));
+    return { ...result, changes: { files, dropped: [...result.changes.dropped, ...dropped] } };
   }
 
   grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult> {
@@ -156,7 +159,7 @@ export class GitWorkspace implements Workspace {
         (large && `${large.path} cannot be updated: it exceeds the limit of ${fileBytes} bytes.`);
       if (problem !== undefined) return { ...result, lockFiles: [], problem };
       for (const { path, text } of result.lockFiles) await this.write(path, text);
-      const mask = await this.#states.loadKeyMask(state);
+      const { mask } = state.keys;
       const lockFiles = await restoreLineEnds(this.#parts.git, result.lockFiles);
       return { ...result, lockFiles, ...(result.problem !== undefined && { problem: mask(result.problem) }) };
     });

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '#lib/json.ts';
 import { withoutHost } from '#protocols/repositories/repository-name.ts';
-import type { WorkspaceSpec, Workspaces } from '#roles/ports/code/workspace.ts';
+import type { ModelAccess, WorkspaceSpec, Workspaces } from '#roles/ports/code/workspace.ts';
+import { mayHoldKeys } from '#roles/text/secrets/mask-keys.ts';
 import { Git, type GitCredential } from '../../git/git.ts';
 import { CheckoutOrigin, type LocalCheckout } from '../../git/origin/checkout-origin.ts';
 import type { GitCredentialProvider } from '../../git/origin/forge-origin.ts';
@@ -46,6 +47,7 @@ export interface WorkspacesParts {
   readonly privateAccess?: PrivateAccess;
 }
 
+const DEFAULT_ACCESS: ModelAccess = { isReadable: () => true, mayMask: mayHoldKeys };
 const DEFAULT_REF = 'refs/default';
 const VISIBILITY_TIMEOUT_MS = 30_000;
 const StateSchema = z.object({ terms: z.string(), baseSha: z.string() });
@@ -79,7 +81,7 @@ export class GitWorkspaces implements Workspaces {
     const isReusable = state?.terms === formatTerms(spec) && (spec.baseSha ?? state.baseSha) === state.baseSha;
     const baseSha = isReusable ? state.baseSha : await this.#clone({ spec, url, ref, dir, git }, signal);
     const { packages: kinds = 'none', registries = [] } = this.#options;
-    const { target, exclusions, image, services = [], focus } = spec;
+    const { target, exclusions, access = DEFAULT_ACCESS, image, services = [], focus } = spec;
     const findSharedCommit = async (callSignal: AbortSignal) =>
       target === undefined ? baseSha : this.#fetchTarget({ spec, url, ref: target.sha, dir, git }, callSignal);
     const findImage = async (callSignal: AbortSignal) => {
@@ -116,7 +118,7 @@ export class GitWorkspaces implements Workspaces {
     const unsupported = this.#parts.sandbox.hasImages ? {} : { image, services };
     return new GitWorkspace(
       { dir, baseSha, repository: withoutHost(spec.repository), bounds: this.#bounds, unsupported },
-      { git, installer, sandbox, supplements, exclusions, findSharedCommit },
+      { git, installer, sandbox, supplements, exclusions, access, findSharedCommit },
     );
   }
 

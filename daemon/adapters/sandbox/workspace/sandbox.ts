@@ -72,8 +72,8 @@ export interface SandboxContent {
   readonly archives?: readonly SandboxArchive[];
   /** Directories whose content is copied into the working tree. */
   readonly folders?: readonly string[];
-  /** Directory whose content is copied last, over the repository's files. */
-  readonly overlay?: string;
+  /** Directories whose content is copied last, in this order, over the repository's files. */
+  readonly overlays?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   /** Mounted besides the default ones. `env` puts their programs into `PATH`. */
   readonly toolchains?: readonly Toolchain[];

@@ -1,20 +1,20 @@
-import type { Exclusions, FileTree } from '#roles/ports/code/workspace.ts';
-import { createKeyMask } from '#roles/text/secrets/known-keys.ts';
-import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { Exclusions, FileTree, ModelAccess } from '#roles/ports/code/workspace.ts';
 import type { Git } from '../../git/git.ts';
-import { readKeyFiles } from '../../git/origin/key-files.ts';
+import type { Submodules } from '../../git/origin/submodules.ts';
 import type { Supplements } from '../../git/origin/supplements.ts';
 import { toFileTree } from '../../git/reader/blobs.ts';
 import { listCommitFiles } from '../../git/shallow-clone.ts';
 import type { Snapshot, Snapshots } from '../../git/snapshots.ts';
 import { isManifest } from './packages/ecosystems.ts';
-import type { WorkspaceState } from './packages/installer.ts';
+import type { ShownFiles, WorkspaceState } from './packages/installer.ts';
+import { WorkspaceKeys } from './workspace-keys.ts';
 
 export interface WorkspaceStatesParts {
   readonly snapshots: Snapshots;
   readonly supplements: Supplements;
   readonly git: Git;
   readonly exclusions: Exclusions | undefined;
+  readonly access: ModelAccess;
   /** Returns the commit whose installations may be cached; undefined if it is unavailable. */
   findSharedCommit(signal: AbortSignal): Promise<string | undefined>;
 }
@@ -25,7 +25,9 @@ export class WorkspaceStates {
   readonly #parts: WorkspaceStatesParts;
   /** By commit. */
   readonly #hidden = new Map<string, ReadonlySet<string>>();
-  #keyMask: Redact | undefined;
+  #keys: WorkspaceKeys | undefined;
+  /** For the last working files. */
+  #shown: (Pick<ShownFiles, 'masked'> & { readonly of: string; readonly snapshot: Snapshot }) | undefined;
   #commits: { readonly base: Snapshot; readonly shared: Snapshot | undefined } | undefined;
 
   constructor(baseSha: string, parts: WorkspaceStatesParts) {
@@ -41,19 +43,24 @@ export class WorkspaceStates {
     return hidden;
   }
 
-  /** Returns a function that masks the values of the key files, which stay in the sandbox because tests may need them. */
-  async loadKeyMask({ submodules }: WorkspaceState): Promise<Redact> {
-    this.#keyMask ??= createKeyMask([
-      ...(await readKeyFiles(await this.#listTree(this.#baseSha), await this.listHidden())),
-      ...submodules.keyFiles,
-    ]);
-    return this.#keyMask;
+  /** Returns the working files as a model may see them; undefined if the base and the working files have no keys. */
+  async maskKeyFiles({ working, keys, signal }: WorkspaceState): Promise<ShownFiles | undefined> {
+    if (this.#shown?.of !== working.id) {
+      const { snapshots } = this.#parts;
+      const texts = await keys.maskFiles(working.files);
+      const snapshot = texts.size === 0 ? working : await snapshots.load(await snapshots.writeTree(working.id, texts));
+      this.#shown = { of: working.id, snapshot, masked: new Map([...keys.maskedInSubmodules, ...texts]) };
+    }
+    const { snapshot, masked } = this.#shown;
+    if (masked.size === 0 && keys.lines.length === 0) return undefined;
+    return { snapshot: (await this.#parts.supplements.load(signal)).complete(snapshot), masked };
   }
 
   async take(signal: AbortSignal): Promise<WorkspaceState> {
     const { snapshots, supplements } = this.#parts;
     const { submodules, complete } = await supplements.load(signal);
     this.#commits ??= await this.#loadCommits(signal);
+    this.#keys ??= await this.#loadKeys(submodules);
     const { base, shared } = this.#commits;
     const [whole, hidden] = [await snapshots.take(this.#baseSha), await this.listHidden()];
     // The `.git` of a sandbox is built from its snapshot, so it has no hidden file either.
@@ -68,8 +75,16 @@ export class WorkspaceStates {
       base: complete(base),
       shared: shared && complete(shared),
       submodules,
+      keys: this.#keys,
       signal,
     };
+  }
+
+  async #loadKeys({ keyFiles }: Submodules): Promise<WorkspaceKeys> {
+    const { git, access } = this.#parts;
+    const hidden = await this.listHidden();
+    const base = (await listCommitFiles(this.#baseSha, git)).filter(({ path }) => !hidden.has(path));
+    return WorkspaceKeys.load({ git, access, base, ofSubmodules: keyFiles });
   }
 
   async #loadCommits(signal: AbortSignal) {

@@ -7,6 +7,8 @@ import { listChangedPaths } from '../../../../agents/context/gate/list-paths.ts'
 import { loadAddedExclusions } from '../../../../agents/context/settings/added-exclusions.ts';
 import { loadKeyMask } from '../../../../agents/context/task/key-mask.ts';
 import { interdiff } from '../../../../agents/repository/diff/interdiff.ts';
+import { CommitReader } from '../../../../daemon/adapters/git/reader/commit-reader.ts';
+import { LocalDirectory } from '../../../../daemon/adapters/git/reader/local-directory.ts';
 import { KEY_MASK } from '../../../../protocols/secrets/replace-secrets.ts';
 import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
 import { MemoryForge } from '../../../fakes/memory-forge.ts';
@@ -118,6 +120,22 @@ test('gate / the exclusions of a head count only if its change edits the setting
 });
 
 test('gate / the values of key files are masked in a log (T17)', async () => {
-  const mask = await loadKeyMask(at, toFileRules(PATTERNS), new MemoryForge({ files: FILES }), signal);
+  const mask = await loadKeyMask(at, PATTERNS, { forge: new MemoryForge({ files: FILES }) }, signal);
   assert.equal(mask('got first-value, NAME_KEY=shown'), `got ${KEY_MASK}, NAME_KEY=shown`);
+});
+
+test('gate / a value that readable source contains stays in a log, and one of an excluded file does not (T17)', async () => {
+  const files = {
+    '.env': 'DB_PASSWORD=password\nADMIN_PASSWORD=sunshine\n',
+    'login.js': 'check_password_hash();\n',
+    'private/a.ts': 'sunshine\n',
+  };
+  using checkout = new Checkout();
+  checkout.commit(files);
+  const parts = {
+    forge: new MemoryForge({ files }),
+    git: new CommitReader(new LocalDirectory({ gitDir: checkout.gitDir })),
+  };
+  const mask = await loadKeyMask(at, PATTERNS, parts, signal);
+  assert.equal(mask('check_password_hash(sunshine)'), `check_password_hash(${KEY_MASK})`);
 });

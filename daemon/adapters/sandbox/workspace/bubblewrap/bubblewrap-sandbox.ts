@@ -136,12 +136,12 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
     tree: string | undefined,
     command: SandboxCommand,
     signal: AbortSignal,
-    { archives = [], folders = [], overlay, env = {} }: SandboxContent = {},
+    { archives = [], folders = [], overlays = [], env = {} }: SandboxContent = {},
     installation?: InstallationAccess,
   ): Promise<SandboxResult> {
     const folder = command.folder === undefined ? undefined : splitSafePath(command.folder).join('/');
     const timeoutMs = Math.min(command.timeoutMs ?? limits.timeMs, limits.timeMs);
-    const layers = [...folders, tree, overlay].filter((each) => each !== undefined);
+    const layers = [...folders, tree, ...overlays].filter((each) => each !== undefined);
     const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await estimateTmpfsBytes(layers, limits.timeMs));
     const packageBytes = sumBy(archives, (each) => each.packageBytes);
     const hasPackages = archives.length > 0 || installation !== undefined;

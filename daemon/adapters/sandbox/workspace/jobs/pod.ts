@@ -122,7 +122,7 @@ export class Pod {
 
   /** Replaces all files. Each archive is sent only once. @param after script that the helper runs then */
   async unpack(tree: string | undefined, content: SandboxContent, after = ':'): Promise<void> {
-    const { archives = [], folders = [], overlay } = content;
+    const { archives = [], folders = [], overlays = [] } = content;
     for (const { file } of archives) {
       const [name, version] = [toStoredName(file), await readVersion(file)];
       if (this.#stored.get(name) === version) continue;
@@ -130,7 +130,7 @@ export class Pod {
       await this.runHelper(`cat > ${copy}`, { input: () => createReadStream(file), file: copy });
       this.#stored.set(name, version);
     }
-    const layers = [...folders, tree, overlay].filter((each) => each !== undefined);
+    const layers = [...folders, tree, ...overlays].filter((each) => each !== undefined);
     const script = toUnpackScript(archives.map(({ file }) => toStoredName(file)));
     const call = { input: () => packInput([], layers), file: INPUT_FILE };
     const end = await this.run('helper', `${script} && { ${after}; }`, call);

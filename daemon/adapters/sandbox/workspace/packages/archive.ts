@@ -27,17 +27,26 @@ const REMOVE_FILES = {
 export async function createInstallation(
   sandbox: Sandbox,
   { what, key, path, keeps, ...plan }: ArchivePlan,
-  install: (session: InstallSession) => Promise<InstallOutcome>,
+  install: (session: InstallSession) => Promise<InstallOutcome & Pick<Installation, 'keyCopies'>>,
 ): Promise<Installation> {
   await removeInstallation(path);
   const result = await runSession(sandbox, { ...plan, archive: `${path}.tar` }, async (session) => {
     if (keeps === 'new') await session.run(['sh', '-c', LIST_FILES], { isFileWork: true });
-    const { lacking = [], problems = [], notes = [], env, envByFolder = {} } = await install(session);
+    const { lacking = [], problems = [], notes = [], env, envByFolder = {}, keyCopies } = await install(session);
     await session.run(['sh', '-c', REMOVE_FILES[keeps]], { isFileWork: true });
     // The repository's code can forge the sizes.
     const sizeOf = async (dir: string) => Math.min(await measure(session, dir), 2 * sandbox.packageRoomBytes);
     const size = { treeBytes: await sizeOf(WORK_DIR), packageBytes: await sizeOf(PACKAGES_DIR) };
-    return { key, size, lacking: [...lacking], problems: [...problems], notes: [...notes], env, envByFolder };
+    return {
+      key,
+      size,
+      lacking: [...lacking],
+      problems: [...problems],
+      notes: [...notes],
+      env,
+      envByFolder,
+      keyCopies,
+    };
   });
   const installation =
     'value' in result

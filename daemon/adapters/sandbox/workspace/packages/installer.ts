@@ -2,15 +2,18 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { folderOf } from '#lib/repository-paths.ts';
 import { truncate } from '#lib/truncate.ts';
+import { computeDigest } from '#protocols/ids.ts';
 import type { AddedPackages, SandboxCommand, SandboxResult, WorkspaceSpec } from '#roles/ports/code/workspace.ts';
 import type { Submodules } from '../../../git/origin/submodules.ts';
 import type { SandboxSnapshot } from '../../../git/origin/supplements.ts';
 import type { InstallSession } from '../registries/session.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';
+import type { WorkspaceKeys } from '../workspace-keys.ts';
 import { createInstallation, toArchives } from './archive.ts';
 import { type Dependency, describeFailure, type Ecosystem, type ManifestText, type Project } from './ecosystem.ts';
 import { ECOSYSTEMS } from './ecosystems.ts';
 import { buildEnv, type Installed, mergeEnvs, toToolchainEnv } from './environment.ts';
+import { maskKeyCopies, withOnlyObjectsOf, writeOverlay } from './masked-files.ts';
 import {
   type Installation,
   moveInstallation,
@@ -45,7 +48,17 @@ export interface WorkspaceState {
   /** The only commit whose installations are cached: the base, or the target of a proposed change. */
   readonly shared: SandboxSnapshot | undefined;
   readonly submodules: Submodules;
+  readonly keys: WorkspaceKeys;
+  /** Replaces `working` for a command that must not get keys. Installations and `setup` still get them. */
+  readonly shown?: ShownFiles;
   readonly signal: AbortSignal;
+}
+
+/** The working files as a model may see them. */
+export interface ShownFiles {
+  readonly snapshot: SandboxSnapshot;
+  /** The texts that replace files with keys, by path. Includes those of submodules. */
+  readonly masked: ReadonlyMap<string, string>;
 }
 
 interface InstallationPlan {
@@ -58,6 +71,8 @@ interface InstallationPlan {
 
 /** Runs commands with the installed packages, and reports which are missing. */
 export interface Preparation extends Pick<SandboxResult, 'lacking' | 'installProblem' | 'notes'> {
+  /** The texts that commands get in place of files with keys, by path. */
+  readonly masked?: ReadonlyMap<string, string>;
   /** Undefined if `setup` failed. */
   run?(command: SandboxCommand): Promise<SandboxResult>;
 }
@@ -78,7 +93,7 @@ export class Installer {
 
   /** Installs the packages that the current files require, unless they are already installed. */
   async prepare(state: WorkspaceState, mayExtend = this.#options.focus !== undefined): Promise<Preparation> {
-    const { working, current, submodules, signal } = state;
+    const { working, current, submodules, shown, signal } = state;
     const isBase = await this.#start(state);
     const [installed, skipped]: [Installed[], string[]] = [[], []];
     for (const ecosystem of await this.#projects.selectEcosystems(current)) {
@@ -86,15 +101,17 @@ export class Installer {
       else installed.push(await this.#install(ecosystem, state));
     }
     const toolchains = installed.flatMap(({ toolchain }) => toolchain ?? []);
-    const overlay = await working.getOverlay();
+    const { dir, setup: commands } = this.#options;
+    const hasSetup = commands.length > 0;
+    const overlay = await (shown === undefined || hasSetup ? working : shown.snapshot).getOverlay();
     const content = {
       isBase,
       toolchains,
       folders: submodules.folders,
-      overlay: overlay.folder,
+      overlays: [overlay.folder],
       archives: installed.flatMap(({ installation, path }) => toArchives(installation, path)),
     };
-    const setup = this.#options.setup.length === 0 ? undefined : await this.#setUp(installed, content, state);
+    const setup = hasSetup ? await this.#setUp(installed, content, state) : undefined;
     const all = [...(setup ? [setup.installation] : []), ...installed.map(({ installation }) => installation)];
     const lacking = all.flatMap((each) => each.lacking).slice(0, MAX_LACKING);
     const installProblem = joinProblems(all.flatMap(({ problems }) => problems));
@@ -109,16 +126,26 @@ export class Installer {
     const [tree, files] = setup
       ? [undefined, { isBase, toolchains, archives: toArchives(setup.installation, setup.path) }]
       : [await working.checkOut(), content];
+    const masked = shown && new Map([...shown.masked, ...(setup?.installation.keyCopies ?? [])]);
+    const masks = masked && {
+      overlays: [(await shown.snapshot.getOverlay()).folder, await writeOverlay(masked, join(dir, 'masked'))],
+    };
     const offlineEnv = Object.assign({}, ...installed.map(({ ecosystem }) => ecosystem.offlineEnv));
     const run = (command: SandboxCommand) => {
       // Otherwise the installation would seem to take as long as the command.
       if (this.#hasReported) this.#report(`running \`${describeCommand(command)}\``);
       this.#hasReported = false;
       const env = { ...buildEnv(installed, command.folder ?? ''), ...offlineEnv };
-      return this.#parts.sandbox.run(tree, command, signal, { ...files, env });
+      // The `.git` that `setup` left has the real key files.
+      const safe = shown && setup ? withOnlyObjectsOf(shown.snapshot.id, command) : command;
+      return this.#parts.sandbox.run(tree, safe, signal, { ...files, ...masks, env });
     };
-    if (!mayExtend || installProblem !== '') return { ...missing, run };
-    return { ...missing, run: async (command) => this.#extendIfNeeded(command, await run(command), installed, state) };
+    if (!mayExtend || installProblem !== '') return { ...missing, masked, run };
+    return {
+      ...missing,
+      masked,
+      run: async (command) => this.#extendIfNeeded(command, await run(command), installed, state),
+    };
   }
 
   /**
@@ -272,7 +299,7 @@ export class Installer {
       isBase: from.id === state.shared?.id,
       toolchains: toolchain ? [toolchain] : [],
       folders: submodules.folders,
-      overlay: (await from.getOverlay()).folder,
+      overlays: [(await from.getOverlay()).folder],
       archives: start ? toArchives(start.installation, start.path) : [],
       env: mergeEnvs([toToolchainEnv(toolchain), ecosystem.env]),
     };
@@ -301,9 +328,15 @@ export class Installer {
   }
 
   /** Runs again for every change and is never cached, because stale build output would invalidate the tests. */
-  async #setUp(installed: readonly Installed[], content: SandboxContent, { base, working, signal }: WorkspaceState) {
+  async #setUp(installed: readonly Installed[], content: SandboxContent, state: WorkspaceState) {
+    const { base, working, keys, signal } = state;
     const { setup, kinds } = this.#options;
-    const key = JSON.stringify([working.id, setup, await this.#parts.sandbox.identify()]);
+    const key = JSON.stringify([
+      working.id,
+      setup,
+      computeDigest(keys.lines, 32),
+      await this.#parts.sandbox.identify(),
+    ]);
     const path = await this.#locate('setup', working.id === base.id ? 'base' : 'changed');
     const last = await readInstallation(path);
     if (last?.key === key) return { path, installation: last };
@@ -326,7 +359,7 @@ export class Installer {
         const result = await session.run(['sh', '-c', command], { env: buildEnv(installed, '') });
         if (!result.ok) return { problems: [describeFailure(`setup (${command.slice(0, 100)})`, '', result)] };
       }
-      return {};
+      return { keyCopies: await maskKeyCopies(session, keys) };
     });
     return { path, installation };
   }

@@ -17,6 +17,8 @@ const InstallationSchema = z.object({
   envByFolder: z.record(z.string(), z.record(z.string(), z.string())),
   /** Whether its lock files were updated. */
   isRenewed: z.boolean().optional(),
+  /** The path and the masked text of each copy of a key file that `setup` made. */
+  keyCopies: z.array(z.tuple([z.string(), z.string()])).optional(),
 });
 export type Installation = z.infer<typeof InstallationSchema>;
 

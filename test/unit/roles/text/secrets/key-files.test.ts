@@ -158,9 +158,9 @@ test('key files / a patch hides its heading, and data whose kind it does not sho
   assert.equal(maskKeysInPatch('app.yaml', patch, of('ConfigMap')), patch);
 });
 
-test('key files / their values are masked in any text, and short ones only in their line', () => {
+test('key files / their values are masked in any text, and short ones only in their line', async () => {
   assert.deepEqual(listKeyValues('.env', 'A_KEY=one\nQUEUE=default\nDB=pg://app:hunter2@db\n'), ['one', 'hunter2']);
-  const mask = createKeyMask([
+  const mask = await createKeyMask([
     ['.env', 'PIN=one\nTOKEN="first-value"\nDEBUG=true\n'],
     ['.pgpass', 'db:5432:shop:app:second-value\n'],
     ['db.yaml', `kind: Secret\ndata:\n  a: ${btoa('third-value')}\n`],
@@ -178,7 +178,8 @@ test('key files / a masked file stays the same when it is masked again', () => {
   }
 });
 
-test('key files / the lines of a large bundle are masked in any text', () => {
+test('key files / the lines of a large bundle are masked in any text', async () => {
   const lines = Array.from({ length: 5_000 }, (_, index) => createHash('sha256').update(`${index}`).digest('hex'));
-  assert.equal(createKeyMask([['ca.pem', lines.join('\n')]])(`at ${lines.at(-1)}.`), `at ${KEY_MASK}.`);
+  const mask = await createKeyMask([['ca.pem', lines.join('\n')]]);
+  assert.equal(mask(`at ${lines.at(-1)}.`), `at ${KEY_MASK}.`);
 });

@@ -78,7 +78,7 @@ async function startReview(turns: readonly Said[], wanted: string[] = []) {
     run: async () => ({
       exitCode: 0,
       output: '',
-      changes: { files: [{ path: 'src/a.txt', text: 'formatted\n' }], unreadable: [] },
+      changes: { files: [{ path: 'src/a.txt', text: 'formatted\n' }], dropped: [] },
     }),
   } as unknown as Workspace;
   const self = cardOf('node', { offers: [NAME] });
