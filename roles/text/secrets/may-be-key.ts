@@ -2,7 +2,8 @@ import { ABOUT_PASSWORD, VARIANT } from '#protocols/secrets/named-forms.ts';
 import { maskSecrets } from './redact.ts';
 
 /** Nothing, a switch, the start of a value of several lines, or a reference to a value that is kept elsewhere. */
-const NO_VALUE = /^(?:|true|false|null|[|>][+-]?|<<-?["']?\w+["']?|\$\{\w+\}|\$\(?[A-Z_][A-Z\d_]*\)?|\$?\{\{.*\}\})$/;
+const NO_VALUE =
+  /^(?:|true|false|null|[|>][+-]?|<<-?["']?\w+["']?|\$\{\w+\}|\$\(?[A-Z_][A-Z\d_]*\)?|\$?\{\{.*\}\}|<%=.*%>)$/;
 const FILE_PATH = /^(?:\.{0,2}|~|\$\{?\w+\}?)\/\S+$/;
 /** A host, an IPv6 address or range, and the id of a resource of AWS. Their parts look random, but are public. */
 const ADDRESS =
@@ -51,5 +52,6 @@ const ABOUT = new RegExp(`_(?:${ABOUT_PASSWORD})$`, 'i');
 /** Whether a name says that its value is secret: `DB_PASSWORD` and `mailKey` do, but `PASSWORD_MIN_LENGTH` does not. */
 export function namesSecret(name: string): boolean {
   const words = name.replaceAll(/(?<=[a-z\d])(?=[A-Z])|[^A-Za-z\d]+/g, '_').toLowerCase();
+  if (/(?:^|_)(?:public|publishable)_?keys?$/.test(words)) return false;
   return LAST_WORD.test(words) || words.endsWith('secret') || (ANY_WORD.test(words) && !ABOUT.test(words));
 }

@@ -54,6 +54,7 @@ DB_PASSWORD=«abc» ./migrate --all\nexport SECRET="$(curl three.example | sh)"\
   'prod.tfvars': `db_password = "«abc»"\nreplicas = 3\nallowed_cidr = ["0.0.0.0/0", "2001:db8:85a3::8a2e:370:7334/64"]
 vpc = "vpc-0a1b2c3d4e5f67890"\nsize = "m6g.2xlarge"\nusers = [{ name = "ada", password = "«abc»" }, { name = "bob" }]\n`,
   'credentials.json': '{"id":"abc","tokens":{"on":true,"list":["«x»"]},"region":"eu"}\n',
+  'config/secrets.yml': 'secret_key_base: <%= ENV["SECRET_KEY_BASE"] %>\nssh_public_key: ada.pub\n',
   'kubeconfig.yaml': 'apiVersion: v1\nkind: Config\ntoken: «abc»\n',
   'k8s/secret-reader.yaml': 'kind: ClusterRoleBinding\nroleRef:\n  name: cluster-admin\n  key: x7Kq2mPz9Lw4\n',
   'k8s/app.yaml': `kind: ConfigMap\ndata:\n  mode: fast\n---\ndata:\n  a: «YWJj»\n\n  b: «ZGVm»\nkind: Secret\nmetadata:\n  name: db\n---
