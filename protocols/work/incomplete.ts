@@ -11,7 +11,7 @@ const UNJUDGED_CAUSES = {
   'fork-binary': 'a change from a fork has binary files, which no reviewer can read',
   'fork-excluded': 'a change from a fork has files that reviews.paths excludes',
   'own-exclusion':
-    'the change adds a pattern to reviews.paths that excludes some of its own files, or a mistake that may hide one',
+    'changed files are excluded by a pattern of reviews.paths, or a mistake in it, that only the change or its base commit has',
 } as const;
 export type UnjudgedCause = keyof typeof UNJUDGED_CAUSES;
 

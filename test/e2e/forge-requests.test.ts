@@ -26,15 +26,17 @@ async function startWorld(t: TestContext, checks: 'on' | 'off', files: Files) {
   });
   await model.start();
   t.after(() => model.stop());
+  let base: string | undefined;
   const lab = await startGitHubLab({
     repositories: [{ name: REPOSITORY, files }],
     observe: ({ login, method, path, query }) => {
-      const ref = query.has('ref') ? `?ref=${query.get('ref')}` : '';
+      const ref = query.has('ref') ? `?ref=${query.get('ref') === base ? 'BASE' : query.get('ref')}` : '';
       const route = (path + ref).replace(`/repos/${REPOSITORY}`, '').replaceAll(/[0-9a-f]{40}/g, 'SHA');
       if (login === APP.login) requests.push(`${method} ${route}`);
     },
   });
   t.after(() => lab.stop());
+  base = await lab.bare(REPOSITORY).tip('main');
   const alice = lab.as('alice');
   for (const branch of ['login', 'logout'])
     await alice.push({ branch, files: { [PATH]: `export const ${branch} = (a: string, b: string) => a == b;\n` } });
@@ -65,7 +67,9 @@ test('e2e / requests to the forge / the default generals and the publisher of a 
   assert.deepEqual(ofGenerals.toSorted(), [
     'GET /collaborators/alice/permission',
     'GET /compare/SHA...SHA',
+    'GET /contents/.mindmesh.yaml?ref=BASE',
     'GET /contents/.mindmesh.yaml?ref=main',
+    'GET /contents/.mindmesh.yml?ref=BASE',
     'GET /contents/.mindmesh.yml?ref=main',
     // The node has no clone yet. The base for guidelines, and the head for file modes.
     'GET /git/trees/SHA',

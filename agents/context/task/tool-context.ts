@@ -69,7 +69,7 @@ export interface ToolContext {
   readonly workingFiles?: FileView;
   /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
   readonly reviewedPaths?: () => Promise<readonly string[]>;
-  /** Those of `reviewedPaths` that only the change itself has. They withhold files, but excuse none from the check. */
+  /** Those of `reviewedPaths` that only the change or its base has. They withhold files, but excuse none from the check. */
   readonly addedExclusions?: () => Promise<readonly string[]>;
   /** Opens the gate for another head, which may add other exclusions. */
   readonly gateAt?: (change: ChangeAtHead) => Partial<ToolContext>;

@@ -4,6 +4,7 @@ import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import type { Judgement, Verdict } from '#protocols/work/verdicts.ts';
 import type { ChangedFile, CommitRange, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { ShareRead } from '#roles/ports/forge/share-read.ts';
 import type { Model, OutputFormat, Spender } from '#roles/ports/models/model.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Templates } from '#roles/ports/templates.ts';
@@ -34,6 +35,7 @@ export interface CheckInput extends IssueRef {
   /** `reviews.paths`; undefined if the repository's exclusions are unknown, so that nothing may be shown. */
   readonly paths: readonly string[] | undefined;
   readonly spender?: Spender;
+  readonly share?: ShareRead;
 }
 
 export interface CheckParts {
@@ -102,11 +104,16 @@ export async function checkFindings(input: CheckInput, parts: CheckParts, signal
 }
 
 async function judgeFindings(input: CheckInput, parts: CheckParts, signal: AbortSignal) {
-  const { repository, number, commits, remarks, reviews = [], paths, spender } = input;
+  const { repository, number, commits, remarks, reviews = [], paths, spender, share } = input;
   const { model } = parts;
   const skip = (count: number, problem: string) => (count === 0 ? {} : { unchecked: { count, problem } });
   if (paths === undefined) return { verdicts: [], ...skip(remarks.length, 'reviews.paths could not be read') };
-  const added = await loadAddedExclusions({ number, ...commits }, paths, { repository, forge: parts.forge, signal });
+  const added = await loadAddedExclusions({ number, ...commits }, paths, {
+    repository,
+    forge: parts.forge,
+    share,
+    signal,
+  });
   const patterns = [...paths, ...added];
   const isReadable = ({ path }: Remark) => path === undefined || isPathReadable(patterns, path);
   const source = await openSource({ repository, number, commits, paths: patterns }, parts, signal);

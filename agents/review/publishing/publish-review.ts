@@ -129,6 +129,7 @@ export async function publishReview(
     subject,
     commits: { base: pull.base.sha, head },
     paths: lacksExclusions ? undefined : settings.paths,
+    share: settingsSource.share,
     outsider: options.isStandalone ? undefined : findOutsider(event, parts.tables),
   };
   const isChecked = !awaitsReview && (await checkNewFindings(scope, { ...unchecked, all }, parts, signal));

@@ -47,7 +47,7 @@ test('e2e / review command / a change that excludes everything is not excused (T
   rig.commit({ ...CHANGE, '.mindmesh.yaml': 'reviews: { paths: ["!**"] }\n' });
   const { code, out, err } = await rig.review(['--base', 'HEAD~1']);
   assert.equal(code, 6, out + err);
-  assert.match(out + err, /excludes some of its own files/);
+  assert.match(out + err, /changed files are excluded by a pattern/);
   assert.doesNotMatch(rig.prompts(), /forNobody|function login/);
 });
 

@@ -204,7 +204,7 @@ test('journey / planted secrets / a pull request that adds an exclusion gets its
     const settings = `reviews: { paths: ["!private/**", "${pattern}"] }\n`;
     await alice.push({ branch, files: { '.mindmesh.yaml': settings, 'dump/users.csv': 'planteddump\n' } });
     const number = await alice.openPull({ head: branch, title: 'Add a dump' });
-    const notice = /Partly reviewed, because the change adds a pattern.*dump\/users\.csv/;
+    const notice = /Partly reviewed, because changed files are excluded by a pattern.*dump\/users\.csv/;
     await waitFor('the notice', () => findComment(number, notice), DEADLINE_MS);
   }
 });

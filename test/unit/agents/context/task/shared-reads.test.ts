@@ -120,7 +120,9 @@ test('general / shared reads / the generals of an event read once, whatever happ
   await startReview(step());
   // The adapters cache diffs by their commits.
   const asked = world.forge.asked.filter((name) => name !== 'changedFiles');
-  assert.deepEqual(asked, ['pullRequest', `file ${FILE}`, 'file .mindmesh.yml', 'threads', 'paths']);
+  // Those of the default branch, and those of the base commit.
+  const settings = [`file ${FILE}`, 'file .mindmesh.yml'];
+  assert.deepEqual(asked, ['pullRequest', ...settings, ...settings, 'threads', 'paths']);
 });
 
 test('general / shared reads / the check before a write sees a push or a close that no event has reported', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatIncompleteNotice } from '../../../../../agents/context/markdown/incomplete.ts';
 import { loadSettingsWithProblems } from '../../../../../agents/context/settings/repository-settings.ts';
 import { PLAIN } from '../../../../../daemon/commands/cli/output/paint.ts';
 import { renderTask } from '../../../../../daemon/commands/cli/views/task.ts';
@@ -152,6 +153,33 @@ test('general / settings / a change with a mistake that may hide an exclusion sh
   const { model, result } = await reviewed({ forge: new ForgeWithNewSettings(() => BROKEN) });
   assert.doesNotMatch(JSON.stringify(model.requests), /new in/);
   assert.equal(result.incomplete?.cause, 'own-exclusion');
+});
+
+/** Has settings only at the base commit, as after their removal, or while the forge lags behind their first push. */
+function createForgeWithBaseSettings(settings: string, paths: readonly string[]): MemoryForge {
+  const atBase = new MemoryForge({ files: { '.mindmesh.yaml': settings } });
+  return Object.assign(new MemoryForge({ changed: paths.map(changed) }), {
+    file: async ({ path, ref }: { path: string; ref?: string }) =>
+      ref === pullRequestEvent().data.pullRequest?.base.sha ? atBase.file({ path }) : undefined,
+  });
+}
+
+const EXCLUDES_KEYS = 'reviews:\n  paths: ["!keys/**"]';
+
+for (const [what, settings] of Object.entries({ 'an exclusion': EXCLUDES_KEYS, 'a mistake': BROKEN }))
+  test(`general / settings / ${what} that only the base commit has withholds files, and excuses none (T17)`, async () => {
+    const { model, result } = await reviewed({
+      forge: createForgeWithBaseSettings(settings, ['src/a.ts', 'keys/a.txt']),
+    });
+    assert.doesNotMatch(JSON.stringify(model.requests), /new in keys/);
+    assert.ok(result.incomplete);
+    assert.match(formatIncompleteNotice(result.incomplete, String), /base commit.*keys\/a\.txt.*update this branch/);
+  });
+
+test('general / settings / an exclusion at the base commit does not hold a change of other files', async () => {
+  const { model, result } = await reviewed({ forge: createForgeWithBaseSettings(EXCLUDES_KEYS, ['src/a.ts']) });
+  assert.match(JSON.stringify(model.requests), /new in src\/a\.ts/);
+  assert.equal(result.incomplete, undefined);
 });
 
 test('general / settings / while the forge is unavailable, the task waits for the file', async () => {
