@@ -18,8 +18,12 @@ export async function downloadLog(log: string): Promise<string> {
 }
 
 /** Describes failed jobs with these logs, which are named `job0`, `job1` and so on. */
-export function readFailedJobs(logs: readonly (string | undefined)[], summary?: string) {
-  const forge: Forge = Object.assign(new MemoryForge({}), {
+export function readFailedJobs(
+  logs: readonly (string | undefined)[],
+  summary?: string,
+  files: Record<string, string> = {},
+) {
+  const forge: Forge = Object.assign(new MemoryForge({ files }), {
     checkOutput: async ({ name }: CheckRef) => {
       const log = logs[Number(name.slice(3))];
       return { text: '', annotations: [], log: log && (await downloadLog(log)) };

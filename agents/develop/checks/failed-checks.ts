@@ -4,22 +4,24 @@ import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import type { ForgeCheck } from '#roles/ports/forge/forge.ts';
 import { LOG_GAP } from '#roles/text/ci-log.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
-import { isPathSelected } from '#roles/text/patterns/selection.ts';
+import { isPathReadable } from '#roles/text/patterns/selection.ts';
 import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
 import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { bypassGate } from '../../context/gate/gate-forge.ts';
-import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { loadKeyMask } from '../../context/task/key-mask.ts';
+import { openGate } from '../../context/task/open-gate.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { formatTruncationCaveat, truncateAtLine } from '../../repository/briefing/document.ts';
 import { decodeGoEvents } from '../../repository/testing/go-events.ts';
 import { isFixableFailure } from '../routing/repair.ts';
 import { isMeshCheck } from './check-report.ts';
+import { hideExcludedLines } from './excluded-lines.ts';
 import { excerptLog, identifyFailures } from './log-excerpt.ts';
 
-type AtCommit = { readonly repository: string; readonly head: { readonly sha: string } };
+type Commit = { readonly sha: string };
+type AtCommit = { readonly repository: string; readonly head: Commit; readonly base?: Commit };
 type CheckParts = Pick<AgentParts, 'redact' | 'reviewDefaults' | 'git'> & { readonly forge: SealedForge };
 
 export const FIX_CHECKS_PROMPT =
@@ -63,23 +65,20 @@ export async function describeFailedChecks(...args: Parameters<typeof readFailed
 /** Returns that description, and access to the logs. */
 export async function readFailedChecks(
   failed: readonly ForgeCheck[],
-  { repository, head }: AtCommit,
+  { repository, head, base }: AtCommit,
   { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
   { forge, git, redact, reviewDefaults }: CheckParts,
 ): Promise<FailedChecks> {
   if (failed.length === 0) return { text: '', caveats: [], readLog: async () => undefined };
   const { branch } = locateEvent(event);
-  const read = await loadSettingsWithProblems({ repository, branch, forge, reviewDefaults, signal });
-  const exclusions = read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!'));
-  const hideKeys = await loadKeyMask(
-    { repository, ref: head.sha },
-    read.settings.reviews.paths,
-    { forge, git },
-    signal,
-  );
+  const source = { repository, branch, forge, reviewDefaults, signal };
+  const gate = openGate(source, async () => ({ head: head.sha, base: base?.sha }));
+  const known = await unlessRefused(gate.reviewedPaths(), signal);
+  const patterns = known ?? [];
+  const hideKeys = await loadKeyMask({ repository, ref: head.sha }, patterns, { forge, git }, signal);
   // Masks before truncating, because a partial secret is not recognised.
   const clean = (text: string) =>
-    withoutExcluded(redact(hideKeys(cleanPlain(stripTerminalCodes(text)).value)), exclusions).trim();
+    hideExcludedLines(redact(hideKeys(cleanPlain(stripTerminalCodes(text)).value)), patterns).trim();
   const jobs = failed.slice(0, MAX_NAMES).map((check, at) => {
     const { name, url } = check;
     const load = async () => {
@@ -97,7 +96,7 @@ export async function readFailedChecks(
       load: async () => (loaded ??= await load()),
     };
   });
-  const readable = read.lacksExclusions === true ? [] : jobs;
+  const readable = known === undefined ? [] : jobs;
   const blocks: string[] = [];
   const caveats = new Set<string>();
   const firstByFailures = new Map<string, string>();
@@ -119,7 +118,7 @@ export async function readFailedChecks(
       `=== ${name}: ${conclusion}`,
       keepStart(clean(`${summary}\n${text}`), MAX_CHARS.summary),
       ...annotations
-        .filter(({ path }) => isPathSelected(exclusions, path))
+        .filter(({ path }) => isPathReadable(patterns, path))
         .slice(0, MAX_ANNOTATIONS)
         .map(({ path, line, message }) => keepStart(clean(`${path}:${line}: ${message}`), MAX_CHARS.annotation)),
       annotations.length > MAX_ANNOTATIONS ? '[further annotations omitted]' : '',
@@ -172,27 +171,6 @@ function fitBlock(block: string, maxChars: number): string {
   const detailChars = Math.max(Math.floor(maxChars * DETAILS_SHARE), maxChars - log.length - NOTE_CHARS);
   const details = truncateAtLine(at < 0 ? block : block.slice(0, at), detailChars);
   return at < 0 ? details : `${details}\n${excerptLog(log, maxChars - details.length - 1)}`;
-}
-
-/** Tools quote the line that they complain about, after its path, which may be absolute. */
-function withoutExcluded(text: string, exclusions: readonly string[]): string {
-  if (exclusions.length === 0) return text;
-  // A log has many thousands of paths, so each is matched once, and only if it has the literal parts of a pattern.
-  const literals = exclusions.map((each) => (/^![\w@.*?/-]+$/.test(each) && each.toLowerCase().match(/\w+/g)) || []);
-  const known = new Map<string, boolean>();
-  const isExcluded = (word: string) => {
-    if (!literals.some((parts) => parts.every((part) => word.toLowerCase().includes(part)))) return false;
-    const names = word.split('/').filter((name) => name !== '' && name !== '.');
-    return known.getOrInsertComputed(word, () =>
-      names.some((_, i) => !isPathSelected(exclusions, names.slice(i).join('/'))),
-    );
-  };
-  const namesExcluded = (line: string) =>
-    (line.match(/[\w@./-]{1,300}/g) ?? []).some((word) => /[./]/.test(word) && isExcluded(word));
-  return text
-    .split('\n')
-    .map((line) => (namesExcluded(line) ? '[a line about an excluded file]' : line))
-    .join('\n');
 }
 
 function keepStart(text: string, maxChars: number): string {
