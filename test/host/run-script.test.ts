@@ -10,6 +10,7 @@ import { loadTemplates } from '../../daemon/adapters/templates/templates.ts';
 import { LastPrSchema, RunTaskSchema } from '../../protocols/work/run.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { type GitServer, makeBareRepository, startGitServer } from '../support/git-server.ts';
+import { runTokenOf, startRunGateway } from '../support/run-gateway.ts';
 import { type JobSurroundings, type RunningJob, startJob } from '../support/run-job.ts';
 import { startSshServer } from '../support/ssh-server.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -17,6 +18,7 @@ import { waitFor } from '../support/wait-for.ts';
 const BRANCH = 'feature/task-1-implementation';
 const PASSWORD = 'token-of-octocat';
 const mounted = (token: string) => ({ 'github-pat-octocat': { token } });
+const RUN_TOKEN = runTokenOf('script');
 const TASK = '# Task 1: Totals\n\nAdd up what is in the basket.\n';
 /** Allows for a machine that is many times slower because it is busy. */
 const timeout = 300_000;
@@ -26,10 +28,12 @@ const templates = loadTemplates();
 describe('what a run does around its agent', { timeout }, () => {
   let dir: string;
   let git: GitServer;
+  let gateway: Awaited<ReturnType<typeof startRunGateway>>;
   let count = 0;
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), 'mindmesh-run-'));
     git = await startGitServer(dir, PASSWORD);
+    gateway = await startRunGateway({ tokens: [RUN_TOKEN], providers: [], models: [] });
     makeBareRepository(dir, 'acme/platform', {
       'trader/.taskmaster/docs/task-1/task.md': TASK,
       'trader/.taskmaster/docs/task-2/task.md': '\uFEFF# Task 2: Größe\r\n\r\n## Open questions\r\n',
@@ -43,6 +47,7 @@ describe('what a run does around its agent', { timeout }, () => {
   });
   after(async () => {
     await git?.close();
+    await gateway?.close();
     rmSync(dir, { recursive: true, force: true });
   });
 
@@ -63,12 +68,13 @@ describe('what a run does around its agent', { timeout }, () => {
         commitEmail: 'octocat@users.noreply.github.com',
         agent: 'agent --fast',
         model: 'm',
-        gatewayUrl: 'http://[::1]',
+        gatewayUrl: gateway.gateway.url ?? assert.fail('the gateway has not started'),
       };
       const programs = mkdtempSync(join(dir, 'programs-'));
       if (agent !== '') writeFileSync(join(programs, 'agent'), `#!/bin/sh\n${agent}\n`, { mode: 0o755 });
       const gitSecrets = mounted(PASSWORD);
-      return startJob(renderRun(task, settings, { templates }), { dir, programs: [programs], gitSecrets, ...around });
+      const usual = { dir, programs: [programs], gitSecrets, secrets: { ANTHROPIC_AUTH_TOKEN: RUN_TOKEN } };
+      return startJob(renderRun(task, settings, { templates }), { ...usual, ...around });
     };
     return { name, bare, read, start, run: (...args: Parameters<typeof start>) => start(...args).ended };
   }
@@ -89,6 +95,47 @@ describe('what a run does around its agent', { timeout }, () => {
     assert.match(read('show', `${BRANCH}:said.txt`), /^# Task 1 of api[\s\S]*Implement task 1/);
     assert.equal(read('show', `${BRANCH}:status.txt`), '?? said.txt\n?? seen.txt\n?? status.txt');
     assert.doesNotMatch(output + left, new RegExp(PASSWORD));
+  });
+
+  const EXCLUDING = { '.mindmesh.yaml': 'reviews:\n  paths: ["!data/**"]\n', 'data/users.csv': 'ada\n' };
+  const REFUSAL = /^run: failed: no coding agent may work on .* excludes 1 file, such as data\/users\.csv/m;
+
+  for (const fields of [{}, { sourceBranch: 'main' }])
+    it(`host / run / no agent starts in a clone with an excluded file, with ${JSON.stringify(fields)} (T17)`, async () => {
+      const { code, output } = await repository(EXCLUDING).run('true', fields);
+      assert.match(output, REFUSAL);
+      assert.deepEqual([code, output.includes('agent started')], [1, false]);
+    });
+
+  it('host / run / no agent starts if the platform repository has an excluded file (T17)', async () => {
+    const platform = repository({ ...EXCLUDING, 'trader/.taskmaster/docs/task-1/task.md': TASK });
+    const { output } = await repository().run('true', { docsRepositoryUrl: `${git.url}/${platform.name}` });
+    assert.match(output, REFUSAL);
+  });
+
+  it('host / run / the exclusions of the default branch hold for a branch without settings (T17)', async () => {
+    const { run, read } = repository({ 'data/users.csv': 'ada\n' });
+    read('fetch', '-q', repository({ '.mindmesh.yaml': EXCLUDING['.mindmesh.yaml'] }).bare, 'main:trunk');
+    read('symbolic-ref', 'HEAD', 'refs/heads/trunk');
+    assert.match((await run('true', { targetBranch: 'main' })).output, REFUSAL);
+  });
+
+  it('host / run / no agent starts while a mistake may hide an exclusion (T17)', async () => {
+    const { output } = await repository({ '.mindmesh.yml': 'reviews:\n  paths: ["!data/**"\n' }).run('true');
+    assert.match(output, /^run: failed: .*its list of excluded paths is unknown/m);
+  });
+
+  it('host / run / excluded files that are allowed or generated do not stop the agent', async () => {
+    const { run } = repository({
+      ...EXCLUDING,
+      '.mindmesh.yaml': 'reviews:\n  paths: ["!data/**", "!api/**", "!*.lock"]\n  allowInTests: ["data/users.csv"]\n',
+      '.gitattributes': 'api/schema.txt linguist-generated\n',
+      'api/schema.txt': 'total\n',
+      'api/client.go': '// Code generated by oapi. DO NOT EDIT.\npackage api\n',
+      'Cargo.lock': '',
+    });
+    const { code, output } = await run(`echo a > a.txt; ${says({ result: 'Done.' })}`);
+    assert.equal(code, 0, output);
   });
 
   const TAGGED = [

@@ -1,3 +1,4 @@
+import { checkClone } from '../../agents/runs/hidden-files.ts';
 import { ProviderWire, type WireProvider } from '../../daemon/adapters/model/provider-wire.ts';
 import { Secret } from '../../daemon/node/config/secret.ts';
 import type { Core } from '../../daemon/node/core.ts';
@@ -62,7 +63,7 @@ export async function startRunGateway({ tokens, providers, models, budgets = {},
   const governed = new GovernedRunModels({ models }, { accounts, wire: new ProviderWire(providers), tables, meter });
   const gateway = new ModelGateway(
     { host: '127.0.0.1', port: 0, ...(bodies && { bodies }) },
-    { models: governed, gitToken, log: silentLogger },
+    { models: governed, gitToken, checkClone, log: silentLogger },
   );
   await gateway.start();
   return {

@@ -27,7 +27,11 @@ export async function loadExclusions(
   const settled = requireReviewedPaths(read, source.repository);
   // A change can add exclusions, but cannot allow a file.
   const added = (await source.reviewedPaths?.())?.filter((pattern) => !settled.includes(pattern)) ?? [];
-  const all: ReviewLayer[] = [...(read.layers ?? []), { source: REPOSITORY_SETTINGS_FILE, values: { paths: added } }];
+  return toExclusions([...(read.layers ?? []), { source: REPOSITORY_SETTINGS_FILE, values: { paths: added } }]);
+}
+
+/** Returns that rule for settings that are already loaded. */
+export function toExclusions(all: readonly ReviewLayer[]): Exclusions | undefined {
   const layers = all.filter(mayWithhold);
   if (layers.length === 0) return undefined;
   return {

@@ -6,6 +6,7 @@ import type { Templates } from '#roles/ports/templates.ts';
 
 const COMMON_FILES = [
   'branch.sh',
+  'check-clone.mjs',
   'commit-message.mjs',
   'app-commits.mjs',
   'sign-in.sh',

@@ -30,6 +30,7 @@ export async function composeModelGateway(
   const { GovernedRunModels } = await import('#roles/models/run-models.ts');
   const { ProviderWire } = await import('../../adapters/model/provider-wire.ts');
   const { ModelGateway } = await import('../../web/http/gateway/model-gateway.ts');
+  const { checkClone } = await import('#agents/runs/hidden-files.ts');
   const { store, runtime, metrics } = core;
   const parts = {
     accounts,
@@ -46,7 +47,7 @@ export async function composeModelGateway(
   const relay = await composeRelay(isRemote, core);
   const server = new ModelGateway(
     { host: isRemote ? '0.0.0.0' : '127.0.0.1', port },
-    { models, gitToken, log: runtime.log, relay },
+    { models, gitToken, checkClone, log: runtime.log, relay },
   );
   return {
     get url() {

@@ -2,7 +2,9 @@ import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { isObject } from '#lib/json.ts';
 import { readBounded } from '#lib/read-bounded.ts';
+import { createParser } from '#protocols/compiled-parser.ts';
 import { asMeshError, errorMessage, MeshError } from '#protocols/errors.ts';
+import { type CloneCheck, CloneCheckSchema, type CloneNeeds } from '#protocols/work/clone-check.ts';
 import {
   type RunModels,
   WIRE_PATHS,
@@ -26,6 +28,8 @@ export interface ModelGatewayParts {
    * @throws MeshError `run-token-refused`, `repository-refused`
    */
   gitToken(runToken: string, url: string, hasWorkflows: boolean): Promise<string | undefined>;
+  /** @throws MeshError `run-refused`, `exclusions-unknown` */
+  checkClone(check: CloneCheck): Promise<CloneNeeds>;
   readonly log: Logger;
   /** Handles CONNECT. Default: such connections are closed. */
   readonly relay?: ProxyRelay;
@@ -35,6 +39,8 @@ export interface ModelGatewayOptions extends TcpAddress {
   /** Memory for request bodies. Default: 48 MiB, for which no request waits longer than 5 s. */
   readonly bodies?: BodyMemoryPoolOptions;
 }
+
+type JsonBody = Pick<WireRequest, 'body' | 'bytes'>;
 
 /** Enough for a conversation of a million tokens, with images. */
 export const MAX_BODY_BYTES = 32 * 2 ** 20;
@@ -53,6 +59,9 @@ const FORWARDED_HEADERS = /^(accept|openai-beta|anthropic-.*)$/;
  * before the run ends.
  */
 const GIT_TOKEN_ROUTE = 'GET /v1/git-token';
+/** `check-clone.mjs` in a job calls this before the agent starts. */
+const CLONE_CHECK_ROUTE = 'POST /v1/clone-check';
+const parseCloneCheck = createParser(CloneCheckSchema);
 
 /**
  * Gives the agents of runs access to models (T7). It is a separate server, so that a network policy can let agents
@@ -110,6 +119,11 @@ export class ModelGateway {
         response.writeHead(token === undefined ? 204 : 200, { 'content-type': 'text/plain' }).end(token);
         return;
       }
+      if (`${request.method} ${path}` === CLONE_CHECK_ROUTE) {
+        const needs = await this.#withBody(request, disconnected.signal, ({ body }) => this.#checkClone(body));
+        response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(needs));
+        return;
+      }
       if (protocol === undefined || request.method !== 'POST') {
         throw new MeshError(
           'route-unknown',
@@ -128,18 +142,29 @@ export class ModelGateway {
     }
   }
 
+  #forward(protocol: WirePath, request: IncomingMessage, signal: AbortSignal): Promise<WireReply> {
+    const headers = pickForwardedHeaders(request);
+    return this.#withBody(request, signal, (read) =>
+      this.#parts.models.ask(readRunToken(request), { protocol, ...read, headers, signal }),
+    );
+  }
+
+  #checkClone(body: unknown): Promise<CloneNeeds> {
+    const parsed = parseCloneCheck(body);
+    if (!parsed.success) throw new MeshError('body-not-json', { problem: parsed.problem });
+    return this.#parts.checkClone(parsed.data);
+  }
+
   /** Reads no body without a valid run, and never more than the memory budget allows. */
-  async #forward(protocol: WirePath, request: IncomingMessage, signal: AbortSignal): Promise<WireReply> {
-    const { models } = this.#parts;
-    const token = readRunToken(request);
-    await models.admit(token);
+  async #withBody<T>(request: IncomingMessage, signal: AbortSignal, use: (read: JsonBody) => Promise<T>): Promise<T> {
+    await this.#parts.models.admit(readRunToken(request));
     const declaredBytes = Number(request.headers['content-length'] ?? MAX_BODY_BYTES);
     if (declaredBytes > MAX_BODY_BYTES) throw new MeshError('body-too-large', { limit: MAX_BODY_BYTES });
     const release = await this.#bodies.acquire(declaredBytes, signal);
     try {
       const { body, bytes } = await readJson(request);
       release(declaredBytes - bytes);
-      return await models.ask(token, { protocol, body, bytes, headers: pickForwardedHeaders(request), signal });
+      return await use({ body, bytes });
     } finally {
       release();
     }
@@ -160,7 +185,7 @@ function pickForwardedHeaders({ headers }: IncomingMessage): Record<string, stri
 }
 
 /** @throws MeshError `body-too-large`, `body-not-json` */
-async function readJson(request: IncomingMessage): Promise<Pick<WireRequest, 'body' | 'bytes'>> {
+async function readJson(request: IncomingMessage): Promise<JsonBody> {
   // Keep the socket open, so that the sender still gets the `body-too-large` response.
   const bytes = await readBounded(request.iterator({ destroyOnReturn: false }), MAX_BODY_BYTES);
   if (bytes === undefined) throw new MeshError('body-too-large', { limit: MAX_BODY_BYTES });
