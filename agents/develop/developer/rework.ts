@@ -1,9 +1,9 @@
 import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
-import type { BaseFile } from '#roles/ports/code/workspace.ts';
 import { maskKeys } from '#roles/text/secrets/mask-keys.ts';
 import { detectBlockedSecrets, findMasks, type Redact } from '#roles/text/secrets/redact.ts';
+import type { SealedFile } from '../../context/gate/gate-workspace.ts';
 import { checkSyntax, type Doubt, describeSyntaxProblem } from '../../repository/code/syntax-errors.ts';
 import { applyEdit } from './apply-edits.ts';
 import type { Change, FileEdit } from './form.ts';
@@ -28,7 +28,7 @@ export interface AppliedChanges {
 export interface ApplyChangesParts {
   /** Returns the text of a file at the base; undefined if there is none. @throws MeshError `path-outside` */
   base(path: string): Promise<string | undefined>;
-  describeBase?(path: string): Pick<BaseFile, 'isHidden' | 'mayMask'> | undefined;
+  describeBase?(path: string): Pick<SealedFile, 'isHidden' | 'mayMask'> | undefined;
   /** As in `Workspace`. */
   findWriteObstacle?(path: string): Promise<string | undefined>;
   readonly syntax: Syntax;

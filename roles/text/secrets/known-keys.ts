@@ -1,12 +1,16 @@
 import { flatMapInTurns, yieldIfDue } from '#lib/turns.ts';
 import { KEY_MASK } from '#protocols/secrets/replace-secrets.ts';
-import type { FileTree } from '../../ports/code/workspace.ts';
 import { listKeyValues, maskKeys } from './mask-keys.ts';
 import { listEncodings, MIN_CHARS } from './own-secrets.ts';
 import { maskSecrets, type Redact } from './redact.ts';
 import { createTextFinder } from './text-finder.ts';
 
 export type KeyFile = readonly [path: string, text: string];
+
+interface SourceFiles {
+  readonly paths: readonly string[];
+  read(paths: readonly string[]): Promise<ReadonlyMap<string, string>>;
+}
 
 const FILES_PER_READ = 500;
 
@@ -15,7 +19,7 @@ const FILES_PER_READ = 500;
  * source also contains is no key: a model can read it there, and masking it would garble code.
  * @param source the files that a model may read, with key files masked. They are read once, and only if there are values.
  */
-export async function createKeyMask(files: readonly KeyFile[], source?: FileTree): Promise<Redact> {
+export async function createKeyMask(files: readonly KeyFile[], source?: SourceFiles): Promise<Redact> {
   const replacements = new Map(await flatMapInTurns(files, listReplacements));
   const candidates = new Set(replacements.keys().flatMap(listEncodings));
   const shown = source === undefined ? new Set<string>() : await findInSource(candidates, source);
@@ -44,7 +48,7 @@ function listReplacements([path, text]: KeyFile): [text: string, masked: string]
   return replacements;
 }
 
-async function findInSource(candidates: ReadonlySet<string>, source: FileTree): Promise<Set<string>> {
+async function findInSource(candidates: ReadonlySet<string>, source: SourceFiles): Promise<Set<string>> {
   const find = createTextFinder(candidates);
   const shown = new Set<string>();
   for (let start = 0; start < source.paths.length && shown.size < candidates.size; start += FILES_PER_READ) {

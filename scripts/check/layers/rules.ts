@@ -66,10 +66,10 @@ const DIFFS = 'roles/text/diff/';
 /** Where Markdown may be truncated so that its code stays code. */
 const CUT = 'roles/text/markdown/clip-markdown.ts';
 /** A workspace masks the values of key files itself, so that no caller of a command can forget that. */
-const KEYS = 'roles/text/secrets/mask-keys.ts';
+const KEYS = ['key-files', 'known-keys', 'mask-keys', 'own-secrets'].map((name) => `roles/text/secrets/${name}.ts`);
 /** For code that handles large bodies. */
 const GARBAGE = 'daemon/adapters/runtime/garbage.ts';
-const GIT = [...ADAPTER, DIFFS, KEYS, 'roles/policy/failure.ts'];
+const GIT = [...ADAPTER, DIFFS, ...KEYS, 'roles/policy/failure.ts'];
 const COMPOSITION = {
   imports: ['protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],
   except: ['daemon/commands/cli/', 'daemon/commands/dev/', 'daemon/main.ts'],
