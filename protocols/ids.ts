@@ -7,31 +7,34 @@ import { EVENT_ID } from './events/event-id.ts';
  * outside must pass the schemas.
  */
 
+/** The schemas of ids. A filter for free text, such as the mask for secrets, must not change their values. */
+export const ID_SCHEMAS = z.registry<{ isId: true }>();
+
+/** An id without a form of its own, such as a subject or the name of a repository. */
+export const IdSchema = z.string().register(ID_SCHEMAS, { isId: true });
+
 const PEER_ID = /^[1-9A-HJ-NP-Za-km-z]{40,64}$/;
 
 /** libp2p peer id in its text form, e.g. `12D3KooW…`. */
-export const PeerIdSchema = z.string().regex(PEER_ID, 'is not a peer id').brand<'PeerId'>();
+export const PeerIdSchema = IdSchema.regex(PEER_ID, 'is not a peer id').brand<'PeerId'>();
 export type PeerId = z.infer<typeof PeerIdSchema>;
 
 /** ULID created at the first append after a boot, so that epochs sort by the time of their boot (L1). */
-export const EpochSchema = z
-  .string()
-  .regex(/^[0-9A-HJKMNP-TV-Z]{26}$/, 'is not a ULID')
-  .brand<'Epoch'>();
+export const EpochSchema = IdSchema.regex(/^[0-9A-HJKMNP-TV-Z]{26}$/, 'is not a ULID').brand<'Epoch'>();
 export type Epoch = z.infer<typeof EpochSchema>;
 
 /** `<source>:<delivery id>`, e.g. `github:72d3162e-cc78-11e3-81ab-4c9367dc0958` (I2). */
-export const EventIdSchema = z.string().regex(EVENT_ID, 'is not an event id like github:72d3162e-…').brand<'EventId'>();
+export const EventIdSchema = IdSchema.regex(EVENT_ID, 'is not an event id like github:72d3162e-…').brand<'EventId'>();
 export type EventId = z.infer<typeof EventIdSchema>;
 
 /**
  * The unit of work that must happen once (W6): `<general>@<cluster>` for a broadcast, `<general>` for the other
  * strategies.
  */
-export const SlotIdSchema = z
-  .string()
-  .regex(/^[a-z0-9][a-z0-9-]*(@[a-z0-9][a-z0-9.-]*)?$/, 'is not a task name like security-general')
-  .brand<'SlotId'>();
+export const SlotIdSchema = IdSchema.regex(
+  /^[a-z0-9][a-z0-9-]*(@[a-z0-9][a-z0-9.-]*)?$/,
+  'is not a task name like security-general',
+).brand<'SlotId'>();
 export type SlotId = z.infer<typeof SlotIdSchema>;
 
 /** Identifies a task: one event in one slot. */

@@ -144,7 +144,8 @@ export class Trial {
       endpoint,
       usage,
     };
-    return redactJson(view, redact) as TrialView;
+    // The event has only ids.
+    return { ...(redactJson(view, redact) as TrialView), event: view.event };
   }
 
   #explainSilence(event: MeshEvent, { answer, passed, review, proposal, incomplete, ...by }: Analysis): string {

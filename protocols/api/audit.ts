@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { EpochSchema, EventIdSchema, IdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { AuditLineSchema } from '../records/audit-line.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
@@ -57,14 +57,14 @@ const EffectLineSchema = z.object({
   at: z.int(),
   /** `comment`, `review`, `label`, `check-run`, `pull-request`, `merge`, … */
   kind: z.string(),
-  repository: z.string().optional(),
+  repository: IdSchema.optional(),
   /** Issue or pull request. */
   number: z.int().optional(),
   general: z.string(),
   eventId: EventIdSchema,
   slot: SlotIdSchema,
   /** Id in the external service. */
-  id: z.string(),
+  id: IdSchema,
   /** Web URL. */
   url: z.string().optional(),
 });

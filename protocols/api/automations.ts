@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EventIdSchema } from '../ids.ts';
+import { EventIdSchema, IdSchema } from '../ids.ts';
 import { ProposalNoteSchema } from '../work/proposal.ts';
 import { CampaignViewSchema } from './campaign.ts';
 import { CostSchema } from './cost.ts';
@@ -9,7 +9,7 @@ import { RouteViewSchema } from './operator.ts';
 const LastRunSchema = z.object({
   eventId: EventIdSchema,
   at: z.int(),
-  subject: z.string(),
+  subject: IdSchema,
   /** Display state. */
   state: z.string(),
   cost: CostSchema,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EventIdSchema } from '../ids.ts';
+import { EventIdSchema, IdSchema } from '../ids.ts';
 import { CampaignSchema } from '../work/campaign.ts';
 import { ProposalNoteSchema } from '../work/proposal.ts';
 import { CostSchema } from './cost.ts';
@@ -26,7 +26,7 @@ export const CAMPAIGN_ROW_STATES = [
 ] as const;
 
 const CampaignRowSchema = z.object({
-  repository: z.string(),
+  repository: IdSchema,
   state: z.enum(CAMPAIGN_ROW_STATES),
   /** Absent until the repository's turn. */
   eventId: EventIdSchema.optional(),

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { SeveritySchema } from '../events/event.ts';
-import { EventIdSchema } from '../ids.ts';
+import { EventIdSchema, IdSchema } from '../ids.ts';
 import { AlertEndingSchema } from '../records/alert-ending.ts';
 import { ResultSchema } from '../work/result.ts';
 import { THREAD_COMMANDS } from '../work/thread-command.ts';
@@ -62,7 +62,7 @@ export const IncidentViewSchema = IncidentLineSchema.extend({
   /** Firing ones first, then the most severe. */
   alerts: z.array(
     z.object({
-      subject: z.string(),
+      subject: IdSchema,
       name: z.string(),
       severity: SeveritySchema,
       place: z.string(),

@@ -3,7 +3,7 @@ import { SetReportSchema } from '../definitions/set-report.ts';
 import { SetStampSchema } from '../definitions/set-stamp.ts';
 import { EffectRefSchema, EffectTargetSchema } from '../effects/effects.ts';
 import { KindSchema, MeshEventSchema, SeveritySchema } from '../events/event.ts';
-import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { EventIdSchema, IdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ROLES } from '../names.ts';
 import { GeneralLoadSchema } from '../presence.ts';
 import { AlertOutcomeSchema } from '../records/alert-decision.ts';
@@ -123,7 +123,7 @@ export type Remedy = z.infer<typeof RemedySchema>;
 /** A problem that a person should know about, with its fix. */
 export const ConcernSchema = z.object({
   /** `CHECK/ABOUT`, and `/SUBJECT` if a check finds several. It stays the same while the text changes. */
-  id: z.string().optional(),
+  id: IdSchema.optional(),
   /** Its consequences, which are not listed while it lasts: their ids, or the first parts of them. */
   explains: z.array(z.string()).optional(),
   level: z.enum(['error', 'warning']),
@@ -241,7 +241,7 @@ export const PeerViewSchema = z.object({
   credential: z
     .object({
       /** Id of the credential, by which it can be revoked. */
-      id: z.string().optional(),
+      id: IdSchema.optional(),
       /** Wall-clock milliseconds. */
       endsAt: z.number().optional(),
       /** The node has the issuing key. */
@@ -373,7 +373,7 @@ export type RoutingView = z.infer<typeof RoutingViewSchema>;
 /** Where an event would go. Nothing is sent. */
 export const RouteTestViewSchema = z.object({
   kind: KindSchema,
-  subject: z.string(),
+  subject: IdSchema,
   rules: z.array(z.string()),
   /** The applied set that the orchestrator follows. */
   definitions: SetStampSchema.optional(),
@@ -397,8 +397,8 @@ export const EventLineSchema = z.object({
   at: z.int(),
   kind: KindSchema,
   type: z.string(),
-  subject: z.string(),
-  repository: z.string(),
+  subject: IdSchema,
+  repository: IdSchema,
   actor: z.string(),
   /** Set if the event is a command of an incident, such as `revert`. `actor` is then the person who sent it. */
   command: z.string().optional(),
@@ -465,7 +465,7 @@ const TaskViewSchema = z.object({
   offline: OfflineHolderSchema.optional(),
   /** Awaits a person's approval: in another org, or here for the text with this hash. */
   awaits: z
-    .object({ org: z.string().optional(), subject: z.string().optional(), textHash: z.string().optional() })
+    .object({ org: z.string().optional(), subject: IdSchema.optional(), textHash: z.string().optional() })
     .optional(),
   /** The questions that it has asked other generals. Absent when there are none. */
   tree: AskedTreeSchema.optional(),
@@ -496,8 +496,8 @@ export const ExplainViewSchema = z.object({
   eventId: EventIdSchema,
   kind: KindSchema,
   type: z.string(),
-  subject: z.string(),
-  repository: z.string(),
+  subject: IdSchema,
+  repository: IdSchema,
   actor: z.string(),
   title: z.string(),
   /** The org that requested this work, its id of the task, and the rule of our policy that accepted it. */
@@ -517,7 +517,7 @@ export const ExplainViewSchema = z.object({
   question: z
     .object({
       text: z.string(),
-      parent: z.object({ eventId: z.string(), slot: SlotIdSchema, cluster: z.string() }).optional(),
+      parent: z.object({ eventId: IdSchema, slot: SlotIdSchema, cluster: z.string() }).optional(),
     })
     .optional(),
   /** Fields that were truncated to their limit. */

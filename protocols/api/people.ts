@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { KindSchema } from '../events/event.ts';
-import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { EventIdSchema, IdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ConversationStateSchema, SESSION_ORDERS } from '../records/agent-records.ts';
 import { LessonSchema } from '../records/lesson-record.ts';
 import type { Endpoints } from './endpoint.ts';
@@ -26,7 +26,7 @@ const SessionLineSchema = z.object({
   slot: SlotIdSchema,
   general: z.string(),
   kind: KindSchema,
-  subject: z.string(),
+  subject: IdSchema,
   /** `accepted`, `running` or `failed` like the task, or its `hold`: `paused` or `waiting`. */
   state: z.string(),
   /** The next step and the number of finished ones; absent before the first checkpoint. */
@@ -85,7 +85,7 @@ const ApprovalsQuerySchema = z.object({
 });
 
 const ApprovalLineSchema = z.object({
-  subject: z.string(),
+  subject: IdSchema,
   /** Hash of exactly what would be done, or of the issue's text. */
   textHash: z.string(),
   /** What people type to approve the text; absent if that is a prefix of `textHash`. */
@@ -131,9 +131,9 @@ export type ConversationsQuery = z.input<typeof ConversationsQuerySchema>;
 /** Conversation on one issue. */
 export const ConversationLineSchema = z.object({
   /** `<repository>#<number>`. */
-  id: z.string(),
+  id: IdSchema,
   issueNumber: z.int(),
-  repository: z.string(),
+  repository: IdSchema,
   status: ConversationStateSchema,
   analysis: z.unknown(),
   createdAt: z.int(),

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { SERIOUS_PLACES } from '../display/statuses.ts';
+import { IdSchema } from '../ids.ts';
 import { ReviewStateSchema } from '../work/review-state.ts';
 import type { Endpoints } from './endpoint.ts';
 import { DismissedFindingSchema, HeadOverrideSchema } from './results.ts';
@@ -36,10 +37,10 @@ const RepositoryLineSchema = z.object({
   /** Open pull requests whose expired reviews had serious findings, which `serious` may omit. Absent: none, or not requested. */
   unknown: z.int().optional(),
   /** High and critical findings that were dismissed and merged. Absent: none, or not requested. */
-  dismissed: z.array(DismissedFindingSchema.extend({ subject: z.string() })).optional(),
+  dismissed: z.array(DismissedFindingSchema.extend({ subject: IdSchema })).optional(),
   /** Pull requests that were merged at an overridden commit, newest first. `isUnread`: it has no complete review. */
   overridden: z
-    .array(HeadOverrideSchema.extend({ subject: z.string(), isUnread: z.literal(true).optional() }))
+    .array(HeadOverrideSchema.extend({ subject: IdSchema, isUnread: z.literal(true).optional() }))
     .optional(),
 });
 export type RepositoryLine = z.infer<typeof RepositoryLineSchema>;

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { BASE_RESULTS, PROOF_RESULTS } from '../display/proof-text.ts';
 import { SUBJECT_STATUSES } from '../display/statuses.ts';
 import { SeveritySchema } from '../events/event.ts';
+import { IdSchema } from '../ids.ts';
 import { DismissalSchema } from '../work/dismissal.ts';
 import { ReviewStateSchema } from '../work/review-state.ts';
 import { CostSchema } from './cost.ts';
@@ -47,7 +48,7 @@ export type SubjectsQuery = z.output<typeof SubjectsQuerySchema>;
 export const DismissedFindingSchema = DismissalSchema.extend({ severity: SeveritySchema });
 
 const SubjectLineSchema = z.object({
-  subject: z.string(),
+  subject: IdSchema,
   type: SubjectTypeSchema,
   title: z.string(),
   /** At its source: open, draft, merged, closed, firing or resolved. `unreported`: an alert's reminders have stopped. */
@@ -89,7 +90,7 @@ export type FindingProof = z.infer<typeof FindingProofSchema>;
 
 const SubjectFindingSchema = z.object({
   /** Of a remark on a pull request, such as `F-1a2b3c`. */
-  id: z.string().optional(),
+  id: IdSchema.optional(),
   severity: SeveritySchema,
   title: z.string(),
   /** Markdown. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EventIdSchema, SlotIdSchema } from '../ids.ts';
+import { EventIdSchema, IdSchema, SlotIdSchema } from '../ids.ts';
 import { RUN_KINDS, RUN_PHASES, RunIdSchema, RunTaskSchema } from '../work/run.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
@@ -51,7 +51,7 @@ export const RunLineSchema = z.object({
   phase: z.enum(RUN_PHASES),
   /** When the run entered this phase. */
   since: z.int(),
-  repository: z.string(),
+  repository: IdSchema,
   branches: z.array(z.string()),
   cluster: z.string(),
   attempt: z.int(),

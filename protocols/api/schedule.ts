@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { TEXT_LIMITS } from '../events/event-constants.ts';
-import { EventIdSchema } from '../ids.ts';
+import { EventIdSchema, IdSchema } from '../ids.ts';
 import type { Endpoints } from './endpoint.ts';
 
 /** A free-text task for a coding agent of this or another org. */
@@ -25,7 +25,7 @@ const ScheduleResultSchema = z.object({
   eventId: EventIdSchema,
   status: z.literal('scheduled'),
   org: z.string(),
-  repository: z.string(),
+  repository: IdSchema,
   /** The general that the task goes to, and where. Absent while none can take it. */
   agent: z.string().optional(),
   cluster: z.string().optional(),

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { DEFINITION_LIMITS } from '../definitions/definitions.ts';
-import { EventIdSchema } from '../ids.ts';
+import { EventIdSchema, IdSchema } from '../ids.ts';
 import { AnswerSchema, UsageSchema } from '../work/result.ts';
 
 // A trial runs one Markdown general on a node, with its tools and without effects (`mindmesh generals try`).
@@ -38,7 +38,7 @@ export const TrialViewSchema = z.object({
   node: z.string(),
   cluster: z.string(),
   /** Absent for a schedule. */
-  event: z.object({ id: EventIdSchema, kind: z.string(), subject: z.string() }).optional(),
+  event: z.object({ id: EventIdSchema, kind: z.string(), subject: IdSchema }).optional(),
   /** Whether the general would get this event if the file were applied. */
   matches: z.boolean(),
   /** `outcome`: `done`, `refused` or `failed`. */

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { KindSchema } from '../events/event.ts';
-import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { EventIdSchema, IdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { HoldSchema } from '../work/hold.ts';
 import { OfflineHolderSchema } from '../work/offline-holder.ts';
 import { RUN_KINDS, RunIdSchema } from '../work/run.ts';
@@ -29,10 +29,10 @@ export type TasksQuery = z.input<typeof TasksQuerySchema>;
 const TaskLineSchema = z.object({
   eventId: EventIdSchema,
   /** `<general>` or `<general>@<cluster>`. */
-  slot: z.string(),
+  slot: IdSchema,
   general: z.string(),
   kind: KindSchema,
-  subject: z.string(),
+  subject: IdSchema,
   state: z.string(),
   hold: HoldSchema.optional(),
   priority: z.string().optional(),
@@ -70,8 +70,8 @@ const DeadLetterSchema = z.object({
   slot: SlotIdSchema,
   general: z.string(),
   kind: KindSchema,
-  subject: z.string(),
-  repository: z.string(),
+  subject: IdSchema,
+  repository: IdSchema,
   at: z.int(),
   reason: z.string(),
   /** What a person can do about the last failure. */
@@ -81,7 +81,7 @@ const DeadLetterSchema = z.object({
   round: z.int(),
   dropped: z.boolean(),
   /** Its cause, and how many dead letters across all pages share it. */
-  cause: z.object({ id: z.string(), count: z.int() }),
+  cause: z.object({ id: IdSchema, count: z.int() }),
 });
 export type DeadLetter = z.infer<typeof DeadLetterSchema>;
 
@@ -125,7 +125,7 @@ const LocksQuerySchema = z.object({ repository: z.string().optional() });
 
 /** A run that writes to a branch of a repository, or waits for the branch (E3). */
 const LockLineSchema = z.object({
-  repository: z.string(),
+  repository: IdSchema,
   branch: z.string(),
   state: z.enum(['holds', 'waits']),
   /** Queue position: 0 for the holder, 1 for the first waiter. */

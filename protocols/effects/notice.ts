@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { EventIdSchema } from '../ids.ts';
 
 /** A chat message. The chat adapter truncates and escapes it. */
 export const NoticeSchema = z.object({
@@ -11,6 +12,8 @@ export const NoticeSchema = z.object({
   url: z.string().optional(),
   /** Shown below the text, each with its URL. */
   links: z.array(z.object({ label: z.string(), url: z.string() })).optional(),
+  /** The event that the text or a link names. Its id is not masked there, even if it looks like a secret. */
+  eventId: EventIdSchema.optional(),
   /** Set for a reply that must also appear in the channel. In Discord every reply does. */
   isBroadcast: z.boolean().optional(),
   /** 0xRRGGBB. */

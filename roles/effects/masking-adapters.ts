@@ -1,3 +1,4 @@
+import { isObject } from '#lib/json.ts';
 import type { ConvergingAdapter, EffectAdapter, EffectAdapters, ExactAdapter } from '../ports/effects.ts';
 import { findMasks, type Redact, redactJson } from '../text/secrets/redact.ts';
 
@@ -38,7 +39,7 @@ function withoutLinks(redact: Redact): Redact {
 }
 
 function maskAdapter(adapter: EffectAdapter, redact: Redact): EffectAdapter {
-  const clean = (body: unknown) => redactBody(body, redact);
+  const clean = (body: unknown) => redactBody(body, spareEventId(body, redact));
   if (adapter.class === 'exact') {
     return {
       class: 'exact',
@@ -55,6 +56,18 @@ function maskAdapter(adapter: EffectAdapter, redact: Redact): EffectAdapter {
       rewrite: (target, id, marker, body, signal) => rewrite.call(adapter, target, id, marker, clean(body), signal),
     }),
   } satisfies ConvergingAdapter;
+}
+
+/** A body that declares the id of its event keeps that id in every text, also within a URL. */
+function spareEventId(body: unknown, redact: Redact): Redact {
+  const id = isObject(body) ? body.eventId : undefined;
+  if (typeof id !== 'string') return redact;
+  const forms = new RegExp(`(${[id, encodeURIComponent(id)].map(RegExp.escape).join('|')})`);
+  return (text) =>
+    text
+      .split(forms)
+      .map((part, at) => (at % 2 === 0 ? redact(part) : part))
+      .join('');
 }
 
 function redactBody(body: unknown, redact: Redact): unknown {

@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict';
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
 import test from 'node:test';
+import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
+import { composeMcp } from '../../daemon/node/api/mcp.ts';
+import { mcpRoutes } from '../../daemon/web/http/routes/mcp.ts';
 import { operatorRoutes } from '../../daemon/web/http/routes/operator.ts';
-import { STREAM_PATHS } from '../../protocols/api/operator-api.ts';
+import { LIVE_PATH } from '../../protocols/api/live.ts';
+import type { EventLine } from '../../protocols/api/operator.ts';
+import { OPERATOR_API, STREAM_PATHS } from '../../protocols/api/operator-api.ts';
 import { MeshError } from '../../protocols/errors.ts';
+import { buildEventId } from '../../protocols/ids.ts';
 import { maskSecrets, type Redact } from '../../roles/text/secrets/redact.ts';
 import { operatorApi } from '../fakes/http-apis.ts';
 import { call } from '../support/http.ts';
@@ -46,3 +54,37 @@ test('http / secrets / the body of an event is masked on a port, which says so, 
   assert.equal(sent.text, body);
   assert.equal(sent.headers['x-mindmesh-masked'], undefined);
 });
+
+const KEY_LIKE_IDS = [
+  buildEventId('schedule', 'shop-sk-nightly-1799456400000'),
+  buildEventId('github', drawn('id', 40)),
+];
+
+for (const eventId of KEY_LIKE_IDS)
+  test(`http / secrets / lists, streams and MCP keep the id ${eventId}, and mask the text beside it`, async (t) => {
+    assert.notEqual(maskSecrets(eventId), eventId);
+    const names = { eventId, subject: eventId, repository: '', actor: 'ada', title: `it is ${TOKEN}` };
+    const line: EventLine = { ...names, at: 1, kind: 'discussion', type: 'com.github.discussion', state: 'done' };
+    const api = { ...operatorApi(), events: async () => ({ items: [line] }) };
+    const routes = [operatorRoutes(api, maskSecrets), mcpRoutes(composeMcp(api, '1.2.3'))];
+    const { url } = await serveRoutes(t, { routes });
+    const expected = { ...line, title: 'it is [a GitHub token]' };
+    assert.deepEqual((await call(`${url}${OPERATOR_API.events.path}`, { headers: BEARER })).json(), [expected]);
+
+    const readMessage = async (path: string) => {
+      const { body } = await fetch(`${url}${path}`, { headers: BEARER });
+      api.tell(line);
+      for await (const text of createInterface(Readable.from(body ?? [])))
+        if (text.startsWith('data: ')) return JSON.parse(text.slice('data: '.length));
+    };
+    assert.deepEqual(await readMessage(STREAM_PATHS.eventsTail), expected);
+    assert.deepEqual((await readMessage(LIVE_PATH)).event, expected);
+
+    const client = new Client({ name: 'test', version: '1' });
+    t.after(() => client.close());
+    await client.connect(
+      new StreamableHTTPClientTransport(new URL(`${url}/mcp`), { requestInit: { headers: BEARER } }),
+    );
+    const { content } = await client.callTool({ name: 'events', arguments: {} });
+    assert.deepEqual(content, [{ type: 'text', text: JSON.stringify([expected]) }]);
+  });

@@ -1,6 +1,9 @@
 import { isatty } from 'node:tty';
 import { type DestinationStream, destination, pino, stdTimeFunctions } from 'pino';
+import * as z from 'zod';
 import { MeshError } from '#protocols/errors.ts';
+import { isIdField } from '#protocols/id-fields.ts';
+import { EventIdSchema, IdSchema } from '#protocols/ids.ts';
 import type { Logger } from '#roles/ports/runtime.ts';
 import { isSecretName, type Redact } from '#roles/text/secrets/redact.ts';
 import type { LOG_FORMATS } from '../../node/config/sections/log.ts';
@@ -64,14 +67,20 @@ function redactLine(line: string, mask: Redact): string {
   }
 }
 
-function redactValue(value: unknown, mask: Redact): unknown {
-  if (typeof value === 'string') return redactText(value, mask);
+/** The fields by which people find the lines of an event. */
+const LogIdsSchema = z.object({ eventId: EventIdSchema, subject: IdSchema });
+
+function redactValue(value: unknown, mask: Redact, field = ''): unknown {
+  if (typeof value === 'string') {
+    const masked = redactText(value, mask);
+    return masked !== value && isIdField(LogIdsSchema, [field], value) ? value : masked;
+  }
   if (Array.isArray(value)) return value.map((each) => redactValue(each, mask));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value).map(([name, each]) => [
       redactText(name, mask),
-      isSecretField(name) && isText(each) ? REDACTED : redactValue(each, mask),
+      isSecretField(name) && isText(each) ? REDACTED : redactValue(each, mask, name),
     ]),
   );
 }

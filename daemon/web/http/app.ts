@@ -9,10 +9,11 @@ import type { TokenRole } from '#protocols/api/access.ts';
 import { createParser } from '#protocols/compiled-parser.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { Logger, Meter } from '#roles/ports/runtime.ts';
-import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { watchAccess } from './auth/access-watch.ts';
 import type { Authenticate } from './auth/auth.ts';
 import { assertRole, type Caller } from './auth/caller.ts';
+import { maskResponse } from './mask-response.ts';
 import { describeRoutes } from './openapi.ts';
 import { getRetryAfter, MAX_REQUEST_BODY_BYTES, PROBLEM_TYPE, toProblem, toRequestError } from './problems.ts';
 import { Upgrades } from './upgrades.ts';
@@ -100,9 +101,10 @@ export function createApp(options: AppOptions, parts: AppParts): App {
   });
   const { redact } = parts;
   app.decorate('redact', redact);
-  app.addHook('preSerialization', async ({ routeOptions }, _reply, payload) =>
-    routeOptions.config.reveals === true ? payload : redactTexts(payload, redact),
-  );
+  app.addHook('preSerialization', async ({ routeOptions }, { statusCode }, payload) => {
+    const schemas = routeOptions.schema?.response as Readonly<Record<number, z.ZodType>> | undefined;
+    return routeOptions.config.reveals === true ? payload : maskResponse(payload, schemas?.[statusCode], redact);
+  });
   app.addHook('onResponse', async (request, reply) => recordRequest(request, reply, parts));
   app.setErrorHandler((error, request, reply) => sendProblem(error, request, reply, parts.log));
   app.setNotFoundHandler((request) => {

@@ -12,7 +12,8 @@ export function withDetails(
   footer: readonly string[] = [],
 ): Notice {
   const text = [notice.text, ...footer].join('\n');
-  if (dashboardUrl === undefined) return { ...notice, text: `${text}\nDetails: \`mindmesh explain ${eventId}\`` };
+  if (dashboardUrl === undefined)
+    return { ...notice, eventId, text: `${text}\nDetails: \`mindmesh explain ${eventId}\`` };
   const url = `${dashboardUrl.replace(/(?:\/ui)?\/?$/, '')}/ui/events/${encodeURIComponent(eventId)}`;
-  return { ...notice, text, links: [{ label: 'Details', url }] };
+  return { ...notice, eventId, text, links: [{ label: 'Details', url }] };
 }

@@ -1,5 +1,7 @@
 import type { ServerResponse } from 'node:http';
-import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
+import type * as z from 'zod';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { maskResponse } from '../mask-response.ts';
 
 /**
  * Interval of the heartbeat comments, which keep proxies from closing an idle stream and show that the daemon is alive.
@@ -25,10 +27,13 @@ export type SendLine = (id: string, line: object) => void;
 
 /** Open streams of server-sent events. */
 export class EventStreams {
+  readonly #schema: z.ZodType;
   readonly #redact: Redact;
   readonly #open = new Set<ServerResponse>();
 
-  constructor(redact: Redact) {
+  /** @param schema of each message */
+  constructor(schema: z.ZodType, redact: Redact) {
+    this.#schema = schema;
     this.#redact = redact;
   }
 
@@ -54,7 +59,7 @@ export class EventStreams {
     };
     unsubscribe = follow((id, line) => {
       if (isClosed) return;
-      response.write(`id: ${id}\ndata: ${JSON.stringify(redactTexts(line, this.#redact))}\n\n`);
+      response.write(`id: ${id}\ndata: ${JSON.stringify(maskResponse(line, this.#schema, this.#redact))}\n\n`);
       if (response.writableLength <= MAX_BACKLOG_BYTES) return;
       cleanUp();
       response.end(`: ${TOO_SLOW_REASON}\n\n`);

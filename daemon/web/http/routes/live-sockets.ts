@@ -1,6 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { WebSocket, WebSocketServer } from 'ws';
-import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
+import { LiveMessageSchema } from '#protocols/api/live.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { maskResponse } from '../mask-response.ts';
 import type { UpgradedConnection } from '../upgrades.ts';
 import { MAX_BACKLOG_BYTES, TOO_SLOW_REASON } from './event-stream.ts';
 
@@ -66,7 +68,7 @@ function serve(socket: WebSocket, follow: (send: (message: object) => void) => (
   let unsubscribe = () => {};
   unsubscribe = follow((message) => {
     if (isClosed) return;
-    socket.send(JSON.stringify(redactTexts(message, redact)));
+    socket.send(JSON.stringify(maskResponse(message, LiveMessageSchema, redact)));
     if (socket.bufferedAmount <= MAX_BACKLOG_BYTES) return;
     isClosed = true;
     unsubscribe();

@@ -1,4 +1,10 @@
-import { LIVE_PATH, type LiveMessage, type LiveQuery, LiveQuerySchema } from '#protocols/api/live.ts';
+import {
+  LIVE_PATH,
+  type LiveMessage,
+  LiveMessageSchema,
+  type LiveQuery,
+  LiveQuerySchema,
+} from '#protocols/api/live.ts';
 import type { Routes } from '../app.ts';
 import { EventStreams } from './event-stream.ts';
 import { LiveSockets } from './live-sockets.ts';
@@ -12,7 +18,7 @@ export interface LiveApi extends StreamFilters {
 /** The live stream. Browsers read it as a WebSocket, because they allow only six other requests to one origin. */
 export function liveRoutes(api: LiveApi): Routes {
   return (app) => {
-    const streams = new EventStreams(app.redact);
+    const streams = new EventStreams(LiveMessageSchema, app.redact);
     const sockets = new LiveSockets(app.redact);
     app.addHook('preClose', async () => {
       streams.end();

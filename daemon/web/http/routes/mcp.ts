@@ -1,11 +1,12 @@
 import { MeshError } from '#protocols/errors.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { App, Routes } from '../app.ts';
 import { type Caller, requireCaller } from '../auth/caller.ts';
 import { isSameOrigin } from '../auth/same-origin.ts';
 
 export interface McpApi {
   /** Handles a Model Context Protocol request with the caller's role. */
-  mcp(request: Request, body: unknown, caller: Caller): Promise<Response>;
+  mcp(request: Request, body: unknown, caller: Caller, redact: Redact): Promise<Response>;
 }
 
 const MCP_PATH = '/mcp';
@@ -26,7 +27,7 @@ export function mcpRoutes(api: McpApi): Routes {
       }
       const url = `http://${request.headers.host ?? 'localhost'}${request.url}`;
       const webRequest = new Request(url, { method: 'POST', headers, body: JSON.stringify(request.body) });
-      return reply.send(await api.mcp(webRequest, request.body, requireCaller(request)));
+      return reply.send(await api.mcp(webRequest, request.body, requireCaller(request), app.redact));
     });
     // This server has neither streams nor sessions. Clients continue after 405, but some give up after 404.
     app.route({

@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
 import type * as z from 'zod';
 import type { NamingFields } from '#protocols/api/naming-fields.ts';
-import { type EventLine, EventsQuerySchema, ExplainQuerySchema } from '#protocols/api/operator.ts';
+import { type EventLine, EventLineSchema, EventsQuerySchema, ExplainQuerySchema } from '#protocols/api/operator.ts';
 import { STREAM_PATHS } from '#protocols/api/operator-api.ts';
-import { type ConversationLine, ConversationsQuerySchema } from '#protocols/api/people.ts';
+import { type ConversationLine, ConversationLineSchema, ConversationsQuerySchema } from '#protocols/api/people.ts';
 import {
   type RunLogsQuery,
   RunLogsQuerySchema,
@@ -54,13 +54,17 @@ export function streamRoutes(app: App, api: OperatorStreams, redact: Redact | 'u
 }
 
 function tailRoutes(app: App, api: OperatorStreams): void {
-  const streams = new EventStreams(app.redact);
-  app.addHook('preClose', async () => streams.end());
+  const eventStreams = new EventStreams(EventLineSchema, app.redact);
+  const conversationStreams = new EventStreams(ConversationLineSchema, app.redact);
+  app.addHook('preClose', async () => {
+    eventStreams.end();
+    conversationStreams.end();
+  });
   const events = { summary: 'Stream new and changed events (server-sent events)', querystring: EventsQuerySchema };
   app.get(STREAM_PATHS.eventsTail, { schema: events, config: VIEWER }, async (request, reply) => {
     const query = (await api.resolveNames?.(request.query)) ?? request.query;
     reply.hijack();
-    streams.open(reply.raw, (send) =>
+    eventStreams.open(reply.raw, (send) =>
       api.onEvent((line) => {
         if (matchesEventFilter(line, query)) send(line.eventId, line);
       }),
@@ -73,7 +77,7 @@ function tailRoutes(app: App, api: OperatorStreams): void {
   app.get(STREAM_PATHS.conversationsTail, { schema: conversations, config: VIEWER }, async (request, reply) => {
     const query = (await api.resolveNames?.(request.query)) ?? request.query;
     reply.hijack();
-    streams.open(reply.raw, (send) =>
+    conversationStreams.open(reply.raw, (send) =>
       api.onConversation((line) => {
         if (matchesConversationFilter(line, query)) send(line.id, line);
       }),

@@ -1,5 +1,5 @@
 import { STREAM_PATHS } from '#protocols/api/operator-api.ts';
-import { type TrialMessage, type TrialRequest, TrialRequestSchema } from '#protocols/api/trial.ts';
+import { type TrialMessage, TrialMessageSchema, type TrialRequest, TrialRequestSchema } from '#protocols/api/trial.ts';
 import { type TrialControl, toTrialError } from '#protocols/wire/trial-frames.ts';
 import type { App } from '../app.ts';
 import { formatActorName, requireCaller } from '../auth/caller.ts';
@@ -12,7 +12,7 @@ export interface TrialApi {
 
 /** The stream starts with the trial, so that a refusal has its HTTP status. Closing the connection cancels the trial. */
 export function trialRoute(app: App, api: TrialApi): void {
-  const streams = new EventStreams(app.redact);
+  const streams = new EventStreams(TrialMessageSchema, app.redact);
   app.addHook('preClose', async () => streams.end());
   const schema = { summary: 'Run a Markdown general without effects (server-sent events)', body: TrialRequestSchema };
   app.post(STREAM_PATHS.trial, { schema, config: { access: 'applier' } }, async (request, reply) => {

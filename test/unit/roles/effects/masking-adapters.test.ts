@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import MarkdownIt from 'markdown-it';
 import { renderInline } from '../../../../agents/context/markdown/outgoing.ts';
+import { withDetails } from '../../../../operator/notices/messages/details.ts';
 import { effectKey } from '../../../../protocols/effects/effects.ts';
+import { buildEventId } from '../../../../protocols/ids.ts';
 import { withMasking } from '../../../../roles/effects/masking-adapters.ts';
 import type { EffectAdapters } from '../../../../roles/ports/effects.ts';
 import { createRedactor, maskSecrets } from '../../../../roles/text/secrets/redact.ts';
@@ -63,4 +65,26 @@ test('effects / masking adapters / a secret that only the composed text shows ma
     assert.notEqual(written, renderInline(text, maskSecrets));
     assert.doesNotMatch(new MarkdownIt({ html: true }).render(written), /<img|<a /);
   }
+});
+
+test('effects / masking adapters / the details of a notice lead to an event whose id looks like a key', async () => {
+  const written: unknown[] = [];
+  const write = async (_target: unknown, _marker: unknown, body: unknown) => ({ id: String(written.push(body)) });
+  const { notice } = withMasking(
+    { notice: { class: 'converging', list: async () => [], remove: async () => {}, write } },
+    createRedactor([OWN]),
+  );
+  const id = buildEventId('schedule', 'shop-sk-nightly-1799456400000');
+  const marker = { hops: 1, key: effectKey(id, SLOT) };
+  for (const url of [undefined, 'https://mesh.example'])
+    await notice?.write(
+      {},
+      marker,
+      withDetails({ title: 'Report', text: OWN, colour: 7 }, id, url),
+      AbortSignal.any([]),
+    );
+  assert.partialDeepStrictEqual(written, [
+    { text: `[a secret of this node]\nDetails: \`mindmesh explain ${id}\`` },
+    { text: '[a secret of this node]', links: [{ url: `https://mesh.example/ui/events/${encodeURIComponent(id)}` }] },
+  ]);
 });

@@ -107,3 +107,10 @@ test('log / writes an error with its code, fix and cause', () => {
   assert.match(error.stack, /MeshError/);
   assert.equal(error.cause.code, 'ENOSPC');
 });
+
+test('log / the id of an event stays in its field, even if it looks like a key', () => {
+  const { log, last } = capture();
+  const eventId = 'schedule:shop-sk-nightly-1799456400000';
+  log.info({ eventId, problem: eventId }, 'event claimed');
+  assert.deepEqual([last().eventId, last().problem], [eventId, 'schedule:shop-[an API key]']);
+});
