@@ -29,8 +29,8 @@ inputs:
     description: Token that reads the pull request, and posts the review.
     default: ${{ github.token }}
   cache:
-    description: Keeps the built program and earlier results in the repository's Actions cache.
-    default: 'true'
+    description: Keeps the built program and earlier results in the repository's Actions cache (true, false or auto). With `auto`, only if the program must be built, so not for the tag of a release.
+    default: auto
 
 runs:
   using: composite
@@ -47,12 +47,16 @@ runs:
         # After a nested action, the context describes that one.
         echo "repository=$MINDMESH_ACTION_REPOSITORY" >>"$GITHUB_OUTPUT"
         case $INPUT_CACHE in
-          true) ;;
+          true | auto) ;;
           false) exit 0 ;;
-          *) echo '::error::The input cache must be true or false.' >&2; exit 2 ;;
+          *) echo '::error::The input cache must be true, false or auto.' >&2; exit 2 ;;
         esac
         # The review step reports the errors of the launcher.
-        program=$(node "$GITHUB_ACTION_PATH/scripts/launch/main.js" --ci-cache-key 2>/dev/null) || program=
+        launch() { node "$GITHUB_ACTION_PATH/scripts/launch/main.js" "$1" 2>/dev/null || :; }
+        program=$(launch --ci-cache-key)
+        # Other jobs can write the cache, so by default it is restored only where it saves a build.
+        if [ "$INPUT_CACHE" = auto ] && [[ -z $program || -n $(launch --release-tag) ]]; then exit 0; fi
+        echo cache=true >>"$GITHUB_OUTPUT"
         echo "program-key=${program:+mindmesh-program-$program}" >>"$GITHUB_OUTPUT"
         echo "program-dir=${program:+$RUNNER_TEMP/mindmesh/program}" >>"$GITHUB_OUTPUT"
 
@@ -70,7 +74,7 @@ runs:
     # With `uses: actions/cache` in this file, the runner would download that action even for `cache: false`.
     - id: helper
       name: Add the cache action to the workspace
-      if: inputs.cache == 'true'
+      if: steps.plan.outputs.cache == 'true'
       continue-on-error: true
       shell: bash
       run: |

@@ -1,5 +1,6 @@
 // Prints the directory of the program for this copy of the repository, after installing it if necessary.
 // With --ci-cache-key, only prints the key under which a CI system should keep it, or nothing if that would not help.
+// With --release-tag, only prints the tag of the release that the user named, or nothing.
 // This directory runs on the system's Node (>= 20) when nothing is installed: plain JavaScript, no packages.
 
 import { dirname } from 'node:path';
@@ -19,6 +20,7 @@ async function main() {
   const cache = openCache();
   const build = identifyBuild(root);
   const release = findRelease(root);
+  if (process.argv.includes('--release-tag')) return release?.tag;
   // A package has a name of its own, so that it is never used for a pinned commit.
   const released = `${build}-release`;
   const found = (release && findProgram(cache, released)) ?? findProgram(cache, build);

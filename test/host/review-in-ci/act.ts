@@ -19,6 +19,8 @@ interface Job {
   /** The action's tag or commit. */
   readonly ref?: string;
   readonly baseBranch?: string;
+  readonly actor?: string;
+  readonly isFork?: boolean;
   readonly secrets?: Variables;
   readonly env?: Variables;
   /** Directories that replace other actions, by `OWNER/NAME@REF`. */
@@ -62,10 +64,20 @@ export async function startAct(t: TestContext, release: Release) {
   let runs = 0;
 
   async function run(workflow: string, job: Job = {}) {
-    const { ref = TAG, baseBranch = 'main', secrets, env, actions, hasCacheAction = true } = job;
+    const {
+      ref = TAG,
+      baseBranch = 'main',
+      actor = 'alice',
+      isFork,
+      secrets,
+      env,
+      actions,
+      hasCacheAction = true,
+    } = job;
     const cacheSource = hasCacheAction ? cacheAction : join(rig.home, 'missing');
     const html_url = `${site.url}/acme/app/pull/${number}`;
-    const pull_request = { number, html_url, head: { ref: 'loose', sha: head }, base: { ref: baseBranch } };
+    const base = { ref: baseBranch, repo: { id: 1 } };
+    const pull_request = { number, html_url, head: { ref: 'loose', sha: head, repo: { id: isFork ? 2 : 1 } }, base };
     const event = JSON.stringify({ action: 'synchronize', number, pull_request });
     rig.write({ 'event.json': event, 'review.yml': fillIn(workflow, { '@COMMIT': `@${ref}` }) }, rig.home);
     const repositories = {
@@ -82,7 +94,7 @@ export async function startAct(t: TestContext, release: Release) {
       // GitHub chooses the Node of its runners, so every job starts on the oldest.
       `PATH=${await installOldNode()}:$PATH ${await installAct()} pull_request --workflows ../review.yml --eventpath ../event.json \\
         --platform ubuntu-24.04=-self-hosted --container-daemon-socket - --no-cache-server --use-gitignore=false \\
-        --cache-server-addr 127.0.0.1 --artifact-server-addr 127.0.0.1 \\
+        --actor '${actor}' --cache-server-addr 127.0.0.1 --artifact-server-addr 127.0.0.1 \\
         ${toFlags('--local-repository', repositories)} ${toFlags('--env', variables)} \\
         ${toFlags('--secret', { ...rig.key, GITHUB_TOKEN: issueWorkflowToken(lab, workflow), ...secrets })}`,
       // Otherwise act would look for Docker's socket, and create a configuration directory in the user's home.

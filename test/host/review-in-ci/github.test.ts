@@ -13,6 +13,11 @@ const DEFECT_REPORT = /high {2}Loose comparison/;
 const UPLOAD_SARIF = `inputs: { sarif_file: { required: true } }
 runs: { using: composite, steps: [{ shell: bash, run: 'cp \${{ inputs.sarif_file }} "$UPLOADED"' }] }
 `;
+const WITH_CACHE = fillIn(WORKFLOWS.pullRequest, { 'post: true': 'post: true, cache: true' });
+
+function addLastStep(workflow: string, step: string): string {
+  return fillIn(workflow, { '  not-reviewed:': `      - ${step}\n  not-reviewed:` });
+}
 
 let release: Release;
 before(async () => {
@@ -38,7 +43,7 @@ test('host / reviews in CI / GitHub / actionlint accepts the examples with the i
 test("host / reviews in CI / GitHub / the release's package posts, and an empty commit fails without a model call", async (t) => {
   const runner = await startAct(t, release);
   const env = runner.withoutPackages;
-  const first = await runner.run(WORKFLOWS.pullRequest, { env });
+  const first = await runner.run(WITH_CACHE, { env });
   assert.match(first.log, DEFECT_REPORT);
   assert.deepEqual([first.code, runner.site.downloads], [1, 1]);
   const [calls, remarks] = [runner.asked.length, await runner.listRemarks()];
@@ -46,10 +51,26 @@ test("host / reviews in CI / GitHub / the release's package posts, and an empty 
 
   runner.replaceMachine();
   await runner.pushEmptyCommit();
-  const second = await runner.run(WORKFLOWS.pullRequest, { env });
+  const second = await runner.run(WITH_CACHE, { env });
   assert.match(second.log, DEFECT_REPORT);
   assert.deepEqual([second.code, runner.asked.length], [1, calls], second.log);
   assert.equal((await runner.listRemarks()).length, remarks.length);
+});
+
+test("host / reviews in CI / GitHub / by default, a release's tag restores no cache", async (t) => {
+  const { log } = await (await startAct(t, release)).run(WORKFLOWS.pullRequest);
+  assert.match(log, DEFECT_REPORT);
+  assert.doesNotMatch(log, /Restore the program|Restore earlier results|Not reviewed/);
+});
+
+test('host / reviews in CI / GitHub / a fork and Dependabot are not reviewed, and the workflow says so', async (t) => {
+  const runner = await startAct(t, release);
+  for (const job of [{ isFork: true }, { actor: 'dependabot[bot]' }]) {
+    const { code, log } = await runner.run(WORKFLOWS.pullRequest, { ...job, secrets: { OPENAI_API_KEY: '' } });
+    assert.match(log, /::warning title=Not reviewed::/);
+    assert.doesNotMatch(log, /\/review *\].*Job succeeded/);
+    assert.equal(code, 0, log);
+  }
 });
 
 test('host / reviews in CI / GitHub / a package with a wrong checksum is refused', async (t) => {
@@ -66,7 +87,7 @@ test(
   async (t) => {
     const runner = await startAct(t, release);
     const ref = release.commit;
-    const later = `${WORKFLOWS.pullRequest.trimEnd()}\n      - { if: always(), run: echo "later steps have $(node -v)" }\n`;
+    const later = addLastStep(WORKFLOWS.pullRequest, '{ if: always(), run: echo "later steps have $(node -v)" }');
     const { log } = await runner.run(later, { ref });
     assert.match(log, DEFECT_REPORT);
     assert.match(log, /later steps have v20\./);
@@ -115,8 +136,7 @@ test('host / reviews in CI / GitHub / a server without actions/cache runs the re
 
 test('host / reviews in CI / GitHub / a read-only cache is not written, and the workspace is left empty', async (t) => {
   const runner = await startAct(t, release);
-  const review = fillIn(WORKFLOWS.pullRequest, { ', fail-on: high': '' }).trimEnd();
-  const workflow = `${review}\n      - run: test -z "$(ls -A)"\n`;
+  const workflow = addLastStep(fillIn(WITH_CACHE, { ', fail-on: high': '' }), 'run: test -z "$(ls -A)"');
   const { code, log } = await runner.run(workflow, { env: { ACTIONS_CACHE_MODE: 'read' } });
   assert.equal(code, 0, log);
   assert.match(log, /Not caching the results: this job's cache mode is read/);
@@ -125,7 +145,7 @@ test('host / reviews in CI / GitHub / a read-only cache is not written, and the 
 
 test('host / reviews in CI / GitHub / a cache action that is already in the workspace is not run', async (t) => {
   const runner = await startAct(t, release);
-  const workflow = fillIn(WORKFLOWS.pullRequest, { 'steps:': 'steps:\n      - run: mkdir .mindmesh-cache-action' });
+  const workflow = fillIn(WITH_CACHE, { 'steps:': 'steps:\n      - run: mkdir .mindmesh-cache-action' });
   const { log } = await runner.run(workflow);
   assert.match(log, DEFECT_REPORT);
   assert.match(log, /Not using the cache: cannot create /);
