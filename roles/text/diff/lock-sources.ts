@@ -58,6 +58,13 @@ export type LockVerdict = { readonly is: 'usual' | 'unclear' } | { readonly is: 
 /** Escapes, strings of several lines, and YAML's anchors, aliases and tags. They could hide an address. */
 const UNUSUAL_SYNTAX = /\\[^"]|\\$|"""|'''|(?:^|[:,[{-]) +[&*!][\w!]|: [>|]|^\s*\? /;
 
+/** An alias for a second version of a package, such as `string-width-cjs` or `react-18`. It cannot pose as another one. */
+const VERSION_ALIAS = /^(.+)-(?:cjs|esm|v?\d+)$/;
+/** A dependency up to its version, if that starts with the name of a package: `"ALIAS": "npm:NAME@`, in any format. */
+const ALIASED_DEPENDENCY = /^( +["']?([\w@/.-]+)["']?:? ["']?)(?:npm:|\/)?(@?[\w/.-]+)@/gm;
+/** The same in the heading of an entry of Yarn. */
+const ALIASED_ENTRY = /(?<=^"|, "?)([\w@/.-]+)@npm:(@?[\w/.-]+)@/gm;
+
 /** Some patterns take quadratic time, and the text is untrusted. */
 const LONG_LINE = /^(.{1000}).+/gm;
 
@@ -74,7 +81,7 @@ export function judgeLockFile(path: string, before: string, after: string): Lock
   const origins = new Set([...earlier.values()].flat().map(({ origin }) => origin)).union(PUBLIC_REGISTRIES);
   const oldLines = new Set(oldText.split('\n'));
   let isUnclear = newText.split('\n').some((line) => !oldLines.has(line) && UNUSUAL_SYNTAX.test(line));
-  for (const [name, addresses] of readAddresses(newText, format)) {
+  for (const [name, addresses] of readAddresses(newText, format, earlier)) {
     // An alias installs another package even without an address.
     isUnclear ||= name.includes(' ') && !earlier.has(name);
     for (const address of addresses) {
@@ -99,12 +106,30 @@ function normalize(text: string, { ignored }: LockFormat): string {
   return ignored === undefined ? plain : plain.replace(ignored, '');
 }
 
-/** Returns the addresses of each package. */
-function readAddresses(text: string, { boundary, name }: LockFormat): ReadonlyMap<string, readonly Address[]> {
+/**
+ * Returns the addresses of each package.
+ * @param taken names of earlier packages, which no alias may replace
+ */
+function readAddresses(
+  text: string,
+  format: LockFormat,
+  taken: Pick<ReadonlySet<string>, 'has'> = new Set(),
+): ReadonlyMap<string, readonly Address[]> {
   const addresses = new Map<string, Address[]>();
-  for (const entry of text.split(boundary)) {
+  const findAliasTarget = (name: string) => (taken.has(name) ? undefined : VERSION_ALIAS.exec(name)?.[1]);
+  const plain = text
+    .replace(ALIASED_DEPENDENCY, (all, key: string, alias: string, name: string) =>
+      findAliasTarget(alias) === name ? key : all,
+    )
+    .replace(ALIASED_ENTRY, (all, alias: string, name: string) => (findAliasTarget(alias) === name ? `${name}@` : all));
+  for (const entry of plain.split(format.boundary)) {
+    const listed = [...(format.name ? entry.matchAll(format.name) : [])].map(([, name = '']) => name);
+    const resolveAlias = (name: string) => {
+      const target = findAliasTarget(name);
+      return target !== undefined && (listed.includes(target) || entry.includes(`npm:${target}@`)) ? target : name;
+    };
     // An entry with several names matches no package's address.
-    const names = new Set(name && entry.matchAll(name).map((match) => match[1]));
+    const names = new Set(listed.map(resolveAlias));
     const own = addresses.getOrInsertComputed([...names].join(' '), () => []);
     for (const address of findAddresses(entry)) own.push(address);
   }

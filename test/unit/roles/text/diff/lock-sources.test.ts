@@ -135,6 +135,41 @@ for (const [name, after, verdict] of NPM_CHANGES) {
   });
 }
 
+const writeAlias = (alias: string, address: string) => ({
+  'package-lock.json': JSON.stringify({
+    packages: {
+      'node_modules/user': { dependencies: { [alias]: 'npm:tiny@^1.0.0' } },
+      [`node_modules/${alias}`]: { name: 'tiny', resolved: address },
+    },
+  }),
+  'yarn.lock': `"${alias}@npm:tiny@^1.0.0", tiny@^1.0.0:\n  resolved "${address}"\n\nuser@1:\n  dependencies:\n    ${alias} "npm:tiny@^1.0.0"\n`,
+  'berry/yarn.lock': `"${alias}@npm:tiny@^1.0.0":\n  resolution: "${address}"\n\n"user@npm:1":\n  dependencies:\n    ${alias}: "npm:tiny@^1.0.0"\n`,
+  'pnpm-lock.yaml': `packages:\n  tiny@1.0.0:\n    resolution: {tarball: ${address}}\nsnapshots:\n  user@1.0.0:\n    dependencies:\n      ${alias}: tiny@1.0.0\n`,
+});
+const ALIASES = [
+  ['tiny-cjs', NPM, 'usual'],
+  ['tiny-18', NPM, 'usual'],
+  ['tiny-cjs', withHost(NPM), 'foreign'],
+  ['tiny-router', NPM, 'foreign'],
+  ['other-cjs', NPM, 'foreign'],
+] as const;
+for (const [alias, address, verdict] of ALIASES) {
+  test(`lock sources / the alias ${alias} of ${address} is ${verdict}`, () => {
+    for (const [path, text] of Object.entries(writeAlias(alias, address)))
+      assert.equal(judgeLockFile(path, '', text).is, verdict, path);
+  });
+}
+
+test('lock sources / an alias cannot replace a package of its name', () => {
+  const before = JSON.stringify({
+    packages: { 'node_modules/tiny-8': { resolved: NPM.replaceAll('tiny', 'tiny-8') } },
+  });
+  assert.equal(
+    judgeLockFile('package-lock.json', before, writeAlias('tiny-8', NPM)['package-lock.json']).is,
+    'foreign',
+  );
+});
+
 test('lock sources / syntax that could hide an address, and an unknown format, are unclear', () => {
   assert.equal(judgeLockFile('pnpm-lock.yaml', '', 'packages:\n  a@1.0.0:\n    "\\x74arball": x\n').is, 'unclear');
   assert.equal(judgeLockFile('go.sum', '', 'a v1 h1:b=\n').is, 'usual');
