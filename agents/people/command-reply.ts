@@ -16,7 +16,7 @@ export interface CommentCommands {
   /** The reply recommends no other commands. */
   readonly usable: UsableCommands;
   readonly asksForHelp?: boolean;
-  /** What `/mindmesh override` did, or why it did nothing. */
+  /** What `/mindmesh override` or `accept` did, or why it did nothing. */
   readonly overridden?: string;
   /** Whether the comment approved or denied a text. */
   readonly isDecisionRecorded: boolean;
@@ -76,7 +76,9 @@ function explainMisspelt(line: string, usable: UsableCommands): string {
   const commands = `Commands: ${formatCommandList(usable)}.`;
   if (name === undefined) return `${quoteCommand(line)} is not a command. ${suggestCommand(line, usable)}${commands}`;
   const problem = `The text after \`/mindmesh ${name}\` was not understood.`;
-  if (name !== 'review' || findObstacle(name, usable) !== undefined) return `${problem} ${commands}`;
+  const isUsable = findObstacle(name, usable) === undefined;
+  if (name === 'accept' && isUsable) return `${problem} Copy the whole line, with its codes, from the summary.`;
+  if (name !== 'review' || !isUsable) return `${problem} ${commands}`;
   const names = SPECIALIST_NAMES.map((name) => `\`${name}\``).join(', ');
   return `${problem} After \`review\`, write a specialist (${names}), \`full\` or nothing. \`/mindmesh help\` lists all commands.`;
 }

@@ -45,7 +45,7 @@ export class PeopleCommands implements Adviser {
 
   async #execute(event: MeshEvent, command: CommentCommand, at: number): Promise<readonly NewRecord[]> {
     // Overrides have their own, stricter check of the permission.
-    if (isRouted(command) || command.name === 'override') return [];
+    if (isRouted(command) || command.name === 'override' || command.name === 'accept') return [];
     switch (command.name) {
       case 'forget':
         return this.#buildForgetRecords(event, command.id, at);

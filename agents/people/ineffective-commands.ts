@@ -71,6 +71,7 @@ async function explainUnmet(
     case 'deny':
     case 'forget':
     case 'override':
+    case 'accept':
       return undefined;
   }
 }

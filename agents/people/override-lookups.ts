@@ -1,7 +1,7 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { buildSlotId, computeDigest, type EventId } from '#protocols/ids.ts';
 import type { ActionRecord } from '#protocols/records/agent-records.ts';
-import type { OverrideRecord } from '#protocols/records/override-record.ts';
+import { getAcceptedCodes, type OverrideRecord } from '#protocols/records/override-record.ts';
 import type { NewRecord } from '#protocols/records/record.ts';
 import {
   OVERRIDE_REFUSED,
@@ -47,7 +47,11 @@ export function buildAuditRecord({
   const actionType = 'remark' in target ? 'finding_overridden' : 'check_overridden';
   const actionId = `act-${computeDigest([eventId, COMMANDS_SLOT, actionType, ...Object.values(target)], 20)}`;
   const source = { eventId, slot: COMMANDS_SLOT, conversationId: subject, agentType: COMMANDS_SLOT, actor: by };
-  return { type: 'action', at, ...source, actionId, actionType, payload: { by, reason, ...target } };
+  const codes = getAcceptedCodes(target);
+  const action = codes
+    ? { actionType: 'files_accepted', payload: { by, codes } }
+    : { actionType, payload: { by, reason, ...target } };
+  return { type: 'action', at, ...source, actionId, ...action };
 }
 
 function deriveRefusalId(eventId: EventId): string {

@@ -1,3 +1,4 @@
+import { plural } from '#lib/plural.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { formatFindingId } from '#protocols/work/finding-id.ts';
 import type { OverrideRefusal } from '#protocols/work/override.ts';
@@ -5,16 +6,15 @@ import { REVIEW_CHECK } from '#protocols/work/review-state.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { listOverrideCommands, REASON_PLACEHOLDER } from '../review/overrides/override.ts';
 import {
-  type FindingOverride,
+  type AnyOverride,
   formatOverrideCommand,
-  type HeadOverride,
   listOverrides,
   SHOWN_SHA_DIGITS,
 } from '../review/overrides/overrides.ts';
 import { listOverrideRefusals } from './override-lookups.ts';
 
 /**
- * Returns what the `/mindmesh override` commands of a comment did, for a person who may approve; undefined if it has
+ * Returns what the `/mindmesh override` and `accept` commands of a comment did, for a person who may approve; undefined if it has
  * none. Quotes nothing that a person wrote.
  */
 export function describeOverrides(event: MeshEvent, tables: Pick<Tables, 'get'>): string | undefined {
@@ -24,10 +24,12 @@ export function describeOverrides(event: MeshEvent, tables: Pick<Tables, 'get'>)
   // An owner that repeats the commands after a crash may accept what was refused before.
   const refusals = done.length < commands.length ? listOverrideRefusals(event.id, tables) : [];
   const lines = [...done.map(describeOverride), ...refusals.map((refusal) => describeRefusal(refusal, event))];
-  return [...new Set(lines)].join('\n\n') || 'Nothing was overridden. Repeat the command in a new comment.';
+  return [...new Set(lines)].join('\n\n') || `${describeNothing(event)}. Repeat the command in a new comment.`;
 }
 
-export function describeOverride(override: HeadOverride | FindingOverride): string {
+export function describeOverride(override: AnyOverride): string {
+  if ('codes' in override)
+    return `Accepted ${plural(override.codes.length, 'file')} in your name. A file that changes must be accepted again, and findings still count.`;
   if ('remark' in override) {
     const id = formatFindingId(override.remark);
     return `Dismissed the finding \`${id}\` in your name. It no longer counts for the check \`${REVIEW_CHECK}\`.`;
@@ -37,7 +39,13 @@ export function describeOverride(override: HeadOverride | FindingOverride): stri
 }
 
 export function describeRefusal(refusal: OverrideRefusal, event: MeshEvent): string {
-  return `Nothing was overridden: ${explainRefusal(refusal, event)}`;
+  return `${describeNothing(event, refusal)}: ${explainRefusal(refusal, event)}`;
+}
+
+function describeNothing(event: MeshEvent, refusal?: OverrideRefusal): string {
+  const names = new Set(listOverrideCommands(event).map(({ name }) => name));
+  const isAcceptance = refusal?.code === 'not-waiting' || (names.has('accept') && !names.has('override'));
+  return `Nothing was ${isAcceptance ? 'accepted' : 'overridden'}`;
 }
 
 function explainRefusal({ code, head = '', remark }: OverrideRefusal, { id }: MeshEvent): string {
@@ -62,6 +70,8 @@ function explainRefusal({ code, head = '', remark }: OverrideRefusal, { id }: Me
       return `the hash is not that of the newest commit, ${formatCommit(head)}. To override the check of that commit, comment ${line}.`;
     case 'ambiguous-hash':
       return `the abbreviated hash may refer to another commit. Check the newest commit, then comment ${formatLine(head)}.`;
+    case 'not-waiting':
+      return `a code names no file that waits in the newest commit, ${formatCommit(head)}. The file may have changed. When that commit is reviewed, check its files, and copy the line from the summary.`;
     case 'unchecked-head':
       return `the newest commit, ${formatCommit(head)}, may be newer than the one that you saw. To override its check, comment ${line}.`;
   }

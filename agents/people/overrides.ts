@@ -13,11 +13,12 @@ import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
 import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { decideOverride, listOverrideCommands, type OverrideContext } from '../review/overrides/override.ts';
+import { loadHeadEvents } from '../review/queries/review-tasks.ts';
 import { getSubjectRepository } from '../review/tables/pulls.ts';
 import { buildAuditRecord, buildRefusalRecord, getOverrideLookup } from './override-lookups.ts';
 
 /**
- * Executes the `/mindmesh override` commands of a comment (W14), after the wait for the forge has ended.
+ * Executes the `/mindmesh override` and `accept` commands of a comment (W14), after the wait for the forge has ended.
  * @param at wall-clock time at which the comment was received
  */
 export async function buildOverrideRecords(
@@ -67,8 +68,10 @@ async function loadContext(event: MeshEvent, facts: OverrideFacts, parts: EventH
   const writtenAt = Math.floor(Date.parse(time) / 1_000) * 1_000;
   const from = Math.max(facts.baseChangedAt ?? 0, facts.forcePushedAt ?? 0);
   const key = sharedKey(getSubjectRepository(subject), `check ${facts.head}`);
+  const ends = (await loadHeadEvents(subject, facts, parts)).events.flatMap((each) => each.ends);
   return {
     ...facts,
+    waiting: ends.flatMap(({ head, waiting = [] }) => (head === facts.head ? waiting.map(({ code }) => code) : [])),
     writtenAt,
     wasChecked: await hasWrittenCheck(eventIds, { key, from, before: writtenAt }, parts),
     similarHeads: commits.map(({ head }) => head).filter((head) => head !== facts.head),

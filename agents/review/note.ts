@@ -10,7 +10,7 @@ import { rankFinding } from '#roles/policy/fit-answer.ts';
 import { isOwnWork } from '#roles/replica/tables/developed-pulls.ts';
 import { isNoReply } from '../context/prompts/reply.ts';
 import type { StepContext } from '../context/task/step-context.ts';
-import { describeOtherFiles } from '../repository/diff/changed-files.ts';
+import { describeOtherFiles } from '../repository/diff/other-files.ts';
 import { createFileReader } from '../repository/file-reader.ts';
 import type { CumulativeAnalysis } from '../runtime/outputs/check.ts';
 import { hasBlockingFinding, hasFindingAtLeast } from '../runtime/outputs/output.ts';
@@ -86,7 +86,7 @@ export async function buildReviewResult(
 
 /** The list is then cached, so counting its files costs no request. */
 function hasListedFiles({ incomplete, read, passed }: Analysis): boolean {
-  return incomplete === undefined && (read !== 'nothing' || passed !== undefined);
+  return (incomplete === undefined || incomplete.waiting !== undefined) && (read !== 'nothing' || passed !== undefined);
 }
 
 /** Reviewers speak through their findings, and other generals may only set labels. */

@@ -5,6 +5,7 @@ import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries
 import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
 import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { type DecisionTime, listRecordedDismissals, listWithdrawals } from './dismissals/recorded-dismissals.ts';
+import { applyAcceptances, getAcceptances } from './overrides/acceptances.ts';
 import { listFindingOverrides, listOverrides } from './overrides/overrides.ts';
 import { loadReviewHistory, type RecordedEffect, type RecordedReview } from './queries/history.ts';
 import { loadJudgements, type RecordedJudgement } from './queries/judgements.ts';
@@ -59,7 +60,12 @@ export async function loadPullRecords(
   const at = Math.max(0, ...entries.map((each) => each.at));
   const judged = await loadDecisions(subject, entries, parts);
   const proofs = await loadProofs(subject, parts.tables);
-  return { reviews: entries.map(({ review }) => review), event, at, open, written, proofs, ...judged };
+  const acceptances = getAcceptances(subject, parts.tables);
+  const reviews = entries.map(({ review }): Review => {
+    const current = applyAcceptances(review, acceptances);
+    return current === review ? review : { ...current, hasLaterAcceptance: true };
+  });
+  return { reviews, event, at, open, written, proofs, ...judged };
 }
 
 async function loadDecisions(subject: string, reviews: readonly RecordedReview[], { tables }: EventHistoryParts) {

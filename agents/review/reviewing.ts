@@ -20,7 +20,7 @@ import { isAnsweringComment, isReviewTask } from '../context/prompts/reply.ts';
 import { pinToHead, readSharedPull, type StepContext } from '../context/task/step-context.ts';
 import { toIssueRef } from '../context/task/tool-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
-import { hasNewlyNamedFiles } from '../repository/diff/changed-files.ts';
+import { hasNewlyNamedFiles } from '../repository/diff/other-files.ts';
 import { listUnreadFiles } from '../repository/diff/pages.ts';
 import { digestPaths } from '../repository/diff/review-scope.ts';
 import { loadReviewScope } from '../repository/diff/scope.ts';

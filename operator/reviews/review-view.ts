@@ -10,6 +10,7 @@ import {
   type ReviewProgress,
   type ReviewState,
 } from '#protocols/work/review-state.ts';
+import { formatWaitingFiles } from '#protocols/work/waiting-files.ts';
 
 export interface StalledReviews {
   readonly items: readonly ReviewView[];
@@ -59,9 +60,14 @@ function isOverridden(state: ReviewState, { tables }: ReviewStateParts): boolean
 }
 
 function toReviewView(state: ReviewState, hasOverride: boolean): ReviewView {
+  const { waiting } = state;
   const fixes = new Set(state.generals.filter(isStalled).map((general) => suggestFix(general, state.subject)));
   if (awaitsInspection(state) && !hasOverride)
-    fixes.add(`Check the files that the review names, then comment \`${formatOverrideCommand(state.head)}\`.`);
+    fixes.add(
+      waiting
+        ? formatWaitingFiles(waiting, (text) => `\`${text}\``)
+        : `Check the files that the review names, then comment \`${formatOverrideCommand(state.head)}\`.`,
+    );
   return {
     ...state,
     why: formatReviewReason(state),

@@ -5,7 +5,7 @@ import { type Mistake, mistakeIf } from './file-problems.ts';
 export const COMMENT_KINDS: readonly string[] = ['issue_commented', 'pr_commented', 'review_commented'];
 
 /** The built-in commands, and `approve`, which people write for `ok`. */
-const RESERVED_NAMES = 'review why ask fix prove override ok approve deny steer pause resume cancel forget help';
+const RESERVED_NAMES = 'review why ask fix prove override accept ok approve deny steer pause resume cancel forget help';
 
 export const MAX_COMMAND_CHARS = 32;
 

@@ -5,7 +5,9 @@ import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { LessonRecordSchema, LessonSchema } from '../records/lesson-record.ts';
 import { OutcomeCountsSchema, RemarkOutcomesSchema } from '../records/outcome-records.ts';
 import { OverrideFieldsSchema } from '../records/override-record.ts';
+import { OtherFilesSchema } from '../work/result.ts';
 import { NarrowedSchema, OpenRequestSchema } from '../work/review-team.ts';
+import { WaitingFileSchema } from '../work/waiting-files.ts';
 import { at, count, positionFields } from './fields.ts';
 
 export const REVIEW_ROWS = {
@@ -81,9 +83,9 @@ export const REVIEW_ROWS = {
         passed: z.string().optional(),
         /** Digest of the `reviews.paths` that applied. */
         paths: z.string().optional(),
-        otherFiles: z
-          .object({ excluded: count, skipped: count, of: count, ofFork: z.array(z.string()).optional() })
-          .optional(),
+        otherFiles: OtherFilesSchema.optional(),
+        /** The review counts as complete when a maintainer has accepted all of these files. */
+        waiting: z.array(WaitingFileSchema).optional(),
         narrowed: NarrowedSchema.optional(),
         /** The applied set that defined or extended the general. */
         definitions: SetStampSchema.optional(),
@@ -108,7 +110,7 @@ export const REVIEW_ROWS = {
     cause: z.string(),
     retryAt: at,
   }),
-  /** Subject of a pull request → the heads and findings that people have overridden (W14). Oldest first. */
+  /** Subject of a pull request → the heads, findings and files that people have passed (W14). Oldest first. */
   overrides: z.array(OverrideFieldsSchema.extend({ ...positionFields, at })),
   /** (day in UTC, general, model, language, repository) → how many remarks of that day had each outcome. */
   outcomes: OutcomeCountsSchema,

@@ -10,6 +10,8 @@ const UNJUDGED_CAUSES = {
   'fork-source': 'a lock file from a fork takes a package from an unexpected address',
   'fork-binary': 'a change from a fork has binary files, which no reviewer can read',
   'fork-excluded': 'a change from a fork has files that reviews.paths excludes',
+  'fork-masked': 'a change from a fork adds values that are masked as keys',
+  'fork-large': 'a change from a fork has files whose diff is too large or not available',
   'own-exclusion':
     'changed files are excluded by a pattern of reviews.paths, or a mistake in it, that only the change or its base commit has',
 } as const;

@@ -36,6 +36,7 @@ export const OverrideRefusalSchema = z.object({
     'other-head',
     'ambiguous-hash',
     'unchecked-head',
+    'not-waiting',
   ]),
   /** The head of the pull request, if the command was about it. */
   head: z.string().optional(),

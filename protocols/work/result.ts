@@ -10,6 +10,7 @@ import { CarriedDismissalSchema } from './dismissal.ts';
 import { ProposalNoteSchema } from './proposal.ts';
 import { NarrowedSchema, OpenRequestSchema, SpecialistRequestSchema } from './review-team.ts';
 import { RunIdSchema } from './run.ts';
+import { WaitingFileSchema } from './waiting-files.ts';
 
 /** One finding of a general. */
 export const FindingSchema = z.object({
@@ -77,10 +78,25 @@ export const IncompleteSchema = z.object({
   problem: z.string().optional(),
   /** Number of files that were not read in full, the total, and the most relevant of them. */
   unread: z.object({ files: z.int().nonnegative(), of: z.int().nonnegative(), paths: z.array(z.string()) }).optional(),
+  /** Set if the review is complete as soon as a maintainer has accepted all of these files. */
+  waiting: z.array(WaitingFileSchema).optional(),
   /** Wall-clock milliseconds by which the review is retried (W10). Absent: no further retry. */
   retryAt: z.int().nonnegative().optional(),
 });
 export type Incomplete = z.infer<typeof IncompleteSchema>;
+
+/** Changed files that reviews do not read: outside `reviews.paths`, and generated, vendored or binary; `of` all. */
+export const OtherFilesSchema = z.object({
+  excluded: z.int().nonnegative(),
+  skipped: z.int().nonnegative(),
+  of: z.int().nonnegative(),
+  /** In a change from a fork: the first of the files that fixed rules passed. */
+  ofFork: z.array(z.string()).optional(),
+  /** Set if a fork's review is complete only with files that a maintainer accepts: their number, and that of `ofFork`. */
+  held: z.object({ files: z.int().positive(), passed: z.int().nonnegative() }).optional(),
+  /** In any other change: the number of files that add masked values, and the first of them. */
+  masked: z.object({ files: z.int().positive(), paths: z.array(z.string()) }).optional(),
+});
 
 /** Metadata of a review, for the node that publishes the results of all generals on the pull request. */
 const ReviewNoteSchema = z.object({
@@ -92,16 +108,7 @@ const ReviewNoteSchema = z.object({
   base: z.object({ ref: z.string(), sha: z.string() }).optional(),
   /** Digest of `reviews.paths`, if the repository sets it. */
   paths: z.string().optional(),
-  /** Changed files that reviews do not read: outside `reviews.paths`, and generated, vendored or binary; `of` all. */
-  otherFiles: z
-    .object({
-      excluded: z.int().nonnegative(),
-      skipped: z.int().nonnegative(),
-      of: z.int().nonnegative(),
-      /** The first of their paths, in a change from a fork. Its review is complete only if fixed rules passed them all. */
-      ofFork: z.array(z.string()).optional(),
-    })
-    .optional(),
+  otherFiles: OtherFilesSchema.optional(),
   /** Digest of the generated and vendored paths that counted as source, because they are named. */
   named: z.string().optional(),
   narrowed: NarrowedSchema.optional(),

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { formatCause, isUnjudgedCause } from './incomplete.ts';
 import { REPOSITORY_PAUSED } from './pause.ts';
+import { WaitingFileSchema } from './waiting-files.ts';
 
 /** Name of the check that summarises the whole review of a commit. */
 export const REVIEW_CHECK = 'mindmesh';
@@ -88,6 +89,8 @@ export const ReviewStateSchema = ProgressSchema.extend({
   base: z.string(),
   head: z.string(),
   generals: z.array(GeneralReviewSchema),
+  /** The files of a fork that a maintainer must still accept. Absent if only an override passes them. */
+  waiting: z.array(WaitingFileSchema).optional(),
 });
 export type ReviewState = z.infer<typeof ReviewStateSchema>;
 

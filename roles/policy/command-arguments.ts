@@ -1,6 +1,7 @@
 import { GENERALS, hasTrait, resolveGeneralName } from '#protocols/generals.ts';
 import { LESSON_ID_DIGITS } from '#protocols/records/lesson-record.ts';
 import { parseFindingId } from '#protocols/work/finding-id.ts';
+import { FILE_CODE_DIGITS, MAX_WAITING_FILES } from '#protocols/work/waiting-files.ts';
 import { isHashPrefix } from './text-hash.ts';
 
 /** What each command says, by its name. */
@@ -15,6 +16,7 @@ export interface CommandArguments {
   prove: NoArguments;
   /** `finding` is the id of a remark. The reason may be empty, so that the reply can say what is missing. */
   override: { readonly hash?: string; readonly finding?: string; readonly reason: string };
+  accept: { readonly codes: readonly string[] };
   /** `isAnyway`: also if the text was denied. */
   ok: { readonly hash?: string; readonly isAnyway?: true };
   deny: { readonly hash?: string; readonly reason?: string };
@@ -35,6 +37,7 @@ export const SPECIALIST_NAMES = GENERALS.filter(({ name }) => hasTrait(name, 'sp
 
 const MAX_TEXT_CHARS = 4_000;
 const LESSON_ID = new RegExp(`^[0-9a-f]{${LESSON_ID_DIGITS}}$`, 'i');
+const FILE_CODE = new RegExp(`^[0-9a-f]{${FILE_CODE_DIGITS}}$`);
 /** People copy a hash or an id with its formatting, and punctuate it. */
 const DECORATION = /^[`*_"'([]{1,3}|[`*_"')\]:;,.]{1,4}$/g;
 
@@ -55,6 +58,11 @@ export function parseOverride(args: string): CommandArguments['override'] {
   if (finding === undefined && !isHashPrefix(hash)) return { reason: args.slice(0, MAX_TEXT_CHARS) };
   const reason = more.length === 0 ? '' : args.replace(/^\S+\s+/, '').slice(0, MAX_TEXT_CHARS);
   return finding === undefined ? { hash, reason } : { finding, reason };
+}
+
+export function parseAccept(args: string): CommandArguments['accept'] | undefined {
+  const codes = [...new Set(splitWords(args.toLowerCase()))];
+  return codes.length <= MAX_WAITING_FILES && codes.every((code) => FILE_CODE.test(code)) ? { codes } : undefined;
 }
 
 /** Returns the words of a line without the formatting and punctuation around them. */

@@ -1,6 +1,7 @@
 import type { DevelopmentStep, ReviewStep } from '#protocols/work/dispatch.ts';
 import {
   type CommandArguments,
+  parseAccept,
   parseDeny,
   parseForget,
   parseNothing,
@@ -107,6 +108,18 @@ export const COMMANDS = {
       },
     ],
     parse: parseOverride,
+    only: 'pull request',
+    who: 'approvers',
+  },
+  accept: {
+    forms: [
+      {
+        args: 'CODE…',
+        effect: 'Accepts the unread files of a fork whose codes the summary shows, until they change',
+        page: 'reviews.md#accept-the-files-of-a-fork',
+      },
+    ],
+    parse: parseAccept,
     only: 'pull request',
     who: 'approvers',
   },

@@ -14,6 +14,7 @@ import { filler, flaw } from '../fakes/flaw-finder.ts';
 import { openSummaries } from '../support/summaries.ts';
 import { AlertMesh } from './alerts/mesh.ts';
 import { passUntil } from './alerts/run.ts';
+import { OUTSIDER, READER } from './month/accounts.ts';
 import { NODES, WITHOUT_FORGE } from './month/office.ts';
 import { openReviewDesk, type ReviewDesk } from './reconciliation/desk.ts';
 import { chanceOf } from './whole/chance.ts';
@@ -110,6 +111,26 @@ async function playFortyDays(desk: ReviewDesk, seed: number): Promise<number[]> 
   await passDays(desk, 12);
   return open;
 }
+
+test('open subjects / a maintainer accepts a fork’s file for as long as its pull request is open (L10, W14)', async () => {
+  const desk = await openDesk(1);
+  const { mesh, github, check, checkAt } = desk;
+  const number = github.openPull(OUTSIDER, { branch: 'key', files: { '.env': 'DB_PASSWORD=made-up-7Hq2\n' } });
+  const after = async (act: () => unknown) => {
+    await act();
+    await mesh.pass(MINUTE_MS);
+    return check(number);
+  };
+  await mesh.pass(MINUTE_MS);
+  const { summary = '' } = checkAt(github.stateOf(number).head) ?? {};
+  const [line = assert.fail(summary)] = /\/mindmesh accept \w+/.exec(summary) ?? [];
+  assert.equal(await after(() => [OUTSIDER, READER].map((login) => github.comment(number, login, line))), 'given-up');
+  assert.equal(await after(() => github.comment(number, 'bob', line)), 'success');
+
+  await passDays(desk, 20);
+  assert.equal(await after(() => github.push(number, { 'src/more.ts': filler('more', 1) })), 'success');
+  assert.equal(await after(() => github.push(number, { '.env': 'DB_PASSWORD=made-up-9Zx4\n' })), 'given-up');
+});
 
 for (const seed of SEEDS) {
   test(`open subjects / seed ${seed}: after 40 days every view agrees with all records and with the check (L10)`, async () => {

@@ -1,6 +1,7 @@
 import { formatCause, formatUnreadFiles, isUnjudgedCause } from '#protocols/work/incomplete.ts';
 import type { Incomplete } from '#protocols/work/result.ts';
 import { awaitsRepair } from '#protocols/work/review-state.ts';
+import { formatWaitingFiles } from '#protocols/work/waiting-files.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from './outgoing.ts';
 
@@ -14,6 +15,8 @@ export function formatIncompleteTitle({ state }: Pick<Incomplete, 'state'>): str
 
 /** Public notice that a pull request review is incomplete, with the cause and the next step. */
 export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): string {
+  if (incomplete.waiting !== undefined)
+    return `${formatIncompleteTitle(incomplete)}. ${formatWaitingFiles(incomplete.waiting, (text) => renderCode(text, redact))}`;
   return `${formatIncompleteReason(incomplete, redact)} ${formatNextStep(incomplete)}`;
 }
 

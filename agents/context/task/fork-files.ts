@@ -1,18 +1,12 @@
-import { computeDigest } from '#protocols/ids.ts';
-import { isPointer } from '#protocols/repositories/file-mode.ts';
 import type { ChangedFile, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
-import { revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
-import { isKnownLockFile, judgeLockFile, type LockVerdict } from '#roles/text/diff/lock-sources.ts';
 import { classifyUnnamed } from '#roles/text/diff/rank.ts';
 import type { SealedForge } from '../gate/forge-methods.ts';
 import { isTrustedAuthor } from './author-trust.ts';
+import { judgeLockFiles } from './lock-files.ts';
 import { readSharedPull } from './step-context.ts';
 import type { ToolContext } from './tool-context.ts';
 import { unlessRefused } from './unless-refused.ts';
-
-/** Lock files that are read whole, each with a request to the forge. Further ones are judged by their diff. */
-export const MAX_LOCK_FILE_READS = 20;
 
 const IMAGE_OR_FONT = /\.(a?png|jpe?g|gif|webp|avif|heic|bmp|tiff?|ico|icns|woff2?|[ot]tf|eot)$/i;
 
@@ -57,39 +51,4 @@ export async function nameForkFiles(files: readonly ChangedFile[], context: Tool
   const locks = await judgeLockFiles([...skipped], context);
   const needsModel = (file: ChangedFile) => skipped.has(file) && (locks.get(file)?.is ?? 'unclear') === 'unclear';
   return files.map((file) => (needsModel(file) ? { ...file, isNamed: true } : file));
-}
-
-/** Applies the rule for the sources of packages to the lock files among the changed files. */
-export async function judgeLockFiles(
-  files: readonly ChangedFile[],
-  context: ToolContext,
-): Promise<ReadonlyMap<ChangedFile, LockVerdict>> {
-  const { repository, commits, sha, forge, share = UNSHARED, signal } = context;
-  const ref = commits?.head ?? sha ?? context.ref;
-  const locks = files.filter(({ path, isBinary, mode }) => isKnownLockFile(path) && !isBinary && !isPointer(mode));
-  const verdicts = locks.map(async (file, index) => {
-    const { path, status, patch = '' } = file;
-    if (status === 'removed') return [file, { is: 'usual' }] as const;
-    const run = async (signal: AbortSignal) => {
-      const reading = index < MAX_LOCK_FILE_READS ? forge?.file({ repository, path, ref }, signal) : undefined;
-      const head = await unlessRefused(reading, signal);
-      return judgeLockChange(file, head?.cut === false ? head.text : undefined);
-    };
-    const key = `lock ${repository} ${ref} ${computeDigest([path, patch])}`;
-    return [file, await share({ key, of: 'subject', run }, signal)] as const;
-  });
-  return new Map(await Promise.all(verdicts));
-}
-
-/** @param text the whole file after the change, if it could be read */
-function judgeLockChange({ path, previousPath, patch }: ChangedFile, text: string | undefined): LockVerdict {
-  // No package manager has used the earlier content of a file that had another name.
-  if (text !== undefined && previousPath !== undefined) return judgeLockFile(path, '', text);
-  if (patch === undefined) return { is: 'unclear' };
-  const before = text === undefined ? undefined : revertPatch(patch, splitLines(text));
-  if (text !== undefined && before !== undefined) return judgeLockFile(path, before.join('\n'), text);
-  // The hunks can show a foreign address, but cannot rule one out.
-  const toSide = (other: RegExp) => patch.replace(other, '').replace(/^[-+ ]/gm, '');
-  const verdict = judgeLockFile(path, toSide(/^[+@\\].*\n?/gm), toSide(/^[-@\\].*\n?/gm));
-  return verdict.is === 'foreign' ? verdict : { is: 'unclear' };
 }

@@ -1,5 +1,7 @@
+import { KEY_MASK } from '#protocols/secrets/replace-secrets.ts';
 import type { ChangedFile, ForgeFile } from '#roles/ports/forge/forge.ts';
 import { classifyUnnamed } from '#roles/text/diff/rank.ts';
+import type { GatedFile } from '../gate/gate-changes.ts';
 
 /** Each costs a request to the forge. */
 export const MAX_MOVED_FILES = 100;
@@ -36,9 +38,9 @@ export async function replaceExcludedOrigins(
   return replaced;
 }
 
-function toPatch(text: string): Pick<ChangedFile, 'additions' | 'patch'> {
+function toPatch(text: string): Pick<GatedFile, 'additions' | 'patch' | 'hasMaskedAddition'> {
   if (text === '') return { additions: 0 };
   const lines = text.replace(/\n$/, '').split('\n');
   const patch = [`@@ -0,0 +1,${lines.length} @@`, ...lines.map((line) => `+${line}`)].join('\n');
-  return { additions: lines.length, patch };
+  return { additions: lines.length, patch, ...(text.includes(KEY_MASK) && { hasMaskedAddition: true }) };
 }

@@ -1,7 +1,6 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isNewHead } from '#roles/policy/forges/forges.ts';
 import { parseReviewCommand } from '#roles/policy/review.ts';
-import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import type { ShareableChange } from '#roles/ports/forge/shareable-change.ts';
 import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
 import type { SealedForge } from '../../context/gate/forge-methods.ts';
@@ -60,13 +59,14 @@ export async function loadShareableChange(
   const items = await replaceExcludedOrigins(
     changed.items
       .filter(({ path }) => isPathSelected(reviews.paths, path))
-      .map(({ keysDigest: _, ...file }: GatedFile) => file),
+      .map(({ keysDigest: _, hasMaskedAddition: _masked, ...file }: GatedFile) => file),
     (path) => isPathReadable(reviews.paths, path),
     // What was excluded does not leave the org. The file counts as unread, so that the partner's review cannot pass it.
     async () => undefined,
   );
-  // A partner skips files by their paths, so its review of a fork's change may lack some.
-  const isSkipped = (file: ChangedFile) => !isPathSelected(reviews.paths, file.path) || findSkipReason(file);
+  // A partner skips files by their paths, and gets no masked value, so its review of a fork's change may lack some.
+  const isSkipped = (file: GatedFile) =>
+    !isPathSelected(reviews.paths, file.path) || findSkipReason(file) || file.hasMaskedAddition;
   const cut =
     changed.cut ||
     (changed.items.some((file) => isSkipped(file) && !isHarmless(file)) &&

@@ -1,26 +1,33 @@
+import { computeDigest } from '#protocols/ids.ts';
+import { hasUnknownMode } from '#protocols/repositories/file-mode.ts';
 import type { UnjudgedCause } from '#protocols/work/incomplete.ts';
+import { FILE_CODE_DIGITS } from '#protocols/work/waiting-files.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
-import { isKnownLockFile } from '#roles/text/diff/lock-sources.ts';
+import { isKnownLockFile, type LockVerdict } from '#roles/text/diff/lock-sources.ts';
 import type { GatedForge } from '../../context/gate/forge-methods.ts';
-import { isFromFork, isHarmless, judgeLockFiles } from '../../context/task/fork-files.ts';
+import type { GatedFile } from '../../context/gate/gate-changes.ts';
+import { isFromFork, isHarmless } from '../../context/task/fork-files.ts';
+import { judgeLockFiles } from '../../context/task/lock-files.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
-import { fetchChange, findSkipReason } from './changed-files.ts';
+import { fetchChange, findSkipReason, lacksPatch } from './changed-files.ts';
 
-/** A changed file that holds the check until a maintainer overrides it. */
-interface UnjudgedFile {
+/** A changed file that holds the check until a maintainer decides. */
+export interface UnjudgedFile {
   readonly path: string;
   readonly cause: UnjudgedCause;
-  /** The unexpected address in a lock file. */
+  /** Set for a file of a fork, which a maintainer accepts by this code. Any other file needs an override. */
+  readonly code?: string;
+  /** The unexpected address in a lock file that is not excluded. */
   readonly address?: string;
 }
 
-interface UnjudgedFiles {
+interface UnjudgedFiles extends Awaited<ReturnType<typeof fetchChange>> {
   readonly unjudged: readonly UnjudgedFile[];
   /** The files of a fork that pass without a model. */
   readonly passed: readonly ChangedFile[];
-  /** Number of all changed files. */
-  readonly of: number;
+  /** The files that add masked values, and pass because they are not from a fork. */
+  readonly masked: readonly ChangedFile[];
 }
 
 /**
@@ -28,26 +35,49 @@ interface UnjudgedFiles {
  * may not leave unread (W12).
  */
 export async function listUnjudgedFiles(toolContext: ToolContext, forge: GatedForge): Promise<UnjudgedFiles> {
-  const { all, reviewed } = await fetchChange(toolContext, forge);
-  const of = all.length;
-  const isRead = (file: ChangedFile) => findSkipReason(file) === undefined && !isKnownLockFile(file.path);
-  if (reviewed.filter(isRead).length === of) return { unjudged: [], passed: [], of };
-  const included = new Set(reviewed.map(({ path }) => path));
+  const change = await fetchChange(toolContext, forge);
+  const { all } = change;
+  const reviewed = new Map<string, GatedFile>(change.reviewed.map((file) => [file.path, file]));
+  const isPlain = ({ path }: ChangedFile) => findGap(reviewed.get(path)) === undefined && !isKnownLockFile(path);
+  if (all.every(isPlain)) return { ...change, unjudged: [], passed: [], masked: [] };
   if (!(await isFromFork(toolContext))) {
-    const withheld = (await listDueFiles(all, toolContext)).filter(({ path }) => !included.has(path));
-    return { unjudged: withheld.map(({ path }) => ({ path, cause: 'own-exclusion' })), passed: [], of };
+    const withheld = (await listDueFiles(all, toolContext)).filter(({ path }) => !reviewed.has(path));
+    const masked = change.reviewed.filter((file) => findGap(file) === 'fork-masked');
+    return { ...change, unjudged: withheld.map(({ path }) => ({ path, cause: 'own-exclusion' })), passed: [], masked };
   }
   const locks = await judgeLockFiles(all, toolContext);
+  const passes = (file: ChangedFile) => isHarmless(file) || locks.get(file)?.is === 'usual';
   const unjudged = all.flatMap((file): UnjudgedFile[] => {
-    const { path, isBinary } = file;
-    const lock = locks.get(file);
-    if (isHarmless(file) || lock?.is === 'usual') return [];
-    if (!included.has(path)) return [{ path, cause: 'fork-excluded' }];
-    if (lock?.is === 'foreign') return [{ path, cause: 'fork-source', address: lock.address }];
-    return isBinary ? [{ path, cause: 'fork-binary' }] : [];
+    const problem = passes(file) ? undefined : findProblem(reviewed.get(file.path), locks.get(file));
+    return problem === undefined ? [] : [{ path: file.path, code: deriveFileCode(file, toolContext), ...problem }];
   });
-  const held = new Set(unjudged.map(({ path }) => path));
-  return { unjudged, passed: reviewed.filter((file) => findSkipReason(file) && !held.has(file.path)), of };
+  const passed = all.filter((file) => passes(file) && findGap(reviewed.get(file.path)) !== undefined);
+  return { ...change, unjudged, passed, masked: [] };
+}
+
+/** Returns why a model does not see all that a change does to a file. @param file undefined if it is excluded */
+function findGap(file: GatedFile | undefined): UnjudgedCause | undefined {
+  if (file === undefined) return 'fork-excluded';
+  if (file.isBinary) return 'fork-binary';
+  if (lacksPatch(file) || findSkipReason(file) !== undefined) return 'fork-large';
+  return file.hasMaskedAddition ? 'fork-masked' : undefined;
+}
+
+function findProblem(file: GatedFile | undefined, lock: LockVerdict | undefined) {
+  // A model may read the summary, which therefore quotes no excluded file.
+  if (lock?.is === 'foreign') return { cause: 'fork-source', address: file && lock.address } as const;
+  const cause = findGap(file);
+  return cause && { cause };
+}
+
+/** Without the id or the mode of a file, its code holds only for this commit. */
+function deriveFileCode(file: ChangedFile, { commits, sha, ref }: ToolContext): string {
+  const { path, previousPath = '', status, mode = '', blobId = '' } = file;
+  const isKnown = (blobId !== '' || status === 'removed') && !hasUnknownMode(file);
+  return computeDigest(
+    [path, previousPath, mode, blobId, isKnown ? '' : (commits?.head ?? sha ?? ref)],
+    FILE_CODE_DIGITS,
+  );
 }
 
 /** Returns the files that a review would read without the exclusions that the change adds; none if it adds none (T17). */

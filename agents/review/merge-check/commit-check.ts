@@ -9,7 +9,7 @@ import type { AppliedSet } from '#roles/ports/applied-definitions.ts';
 import { loadDecidedEvents } from '#roles/replica/queries/subject-events.ts';
 import { withCurrentName } from '#roles/replica/tables/connections.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
-import { formatOverrideCommand, listFindingOverrides } from '../overrides/overrides.ts';
+import { formatOverrideCommand, listOverrides } from '../overrides/overrides.ts';
 import type { PublishReviewParts } from '../publishing/publish-review.ts';
 import { reliesOnExclusions } from '../queries/exclusions.ts';
 import type { CurrentPull } from '../queries/general-review.ts';
@@ -117,7 +117,7 @@ export async function updateCommitCheck(
 function buildCheck({ verdict, pull }: CommitVerdict, head: string, open: readonly PullReview[]) {
   // The check is not written again each time that a reviewer finishes.
   const details = verdict.is === 'provisional' || open.some(isInProgress) ? '' : verdict.details;
-  const hint = isPassing(verdict) ? undefined : formatOverrideCommand(head);
+  const hint = isPassing(verdict) ? undefined : (verdict.hint ?? formatOverrideCommand(head));
   return { ...toCheckBody({ ...verdict, details }), pull, hint };
 }
 
@@ -151,7 +151,8 @@ async function digestContext(
   const inputs: unknown[] = [];
   for (const review of reviews) {
     const { subject, base, by } = review.state;
-    inputs.push(base, by, review.override?.eventId, listFindingOverrides(subject, tables).length);
+    const decisions = listOverrides(subject, tables).filter((each) => !('head' in each));
+    inputs.push(base, by, review.override?.eventId, decisions.length);
     // The newest decision may name another set, although no reviewer has changed.
     const influence = isInProgress(review) ? '' : describeInfluence(review).text;
     if (influence !== '') inputs.push(influence);

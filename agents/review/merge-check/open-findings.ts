@@ -149,10 +149,10 @@ export async function loadOpenFindings(
   return { ...findings, summary: formatReviewSummary({ ...facts, isUnreviewed: facts.reviews?.length === 0 }) };
 }
 
-/** The check names the files that hold it, because comments may be disabled. */
+/** The check names the files that need an override, because comments may be disabled. */
 function listUnjudgedFiles(reviews: PullRecords['reviews'], redact: Redact): string[] {
   const lists = reviews.flatMap(({ incomplete }) =>
-    incomplete?.unread && isUnjudgedCause(incomplete.cause)
+    incomplete?.unread && !incomplete.waiting && isUnjudgedCause(incomplete.cause)
       ? `A maintainer must check ${formatUnreadFiles(incomplete, (path) => renderCode(path, redact))}.`
       : [],
   );

@@ -5,6 +5,7 @@ import { describeDismissal, formatDismissed } from '#protocols/display/dismissal
 import { REPOSITORY_SETTINGS_FILE } from '#protocols/repositories/repository-settings.ts';
 import { formatFindingId } from '#protocols/work/finding-id.ts';
 import { awaitsInspection, formatReviewReason } from '#protocols/work/review-state.ts';
+import { formatAcceptCommand, formatWaitingFiles, type WaitingFile } from '#protocols/work/waiting-files.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 import { titleOf } from '../../context/prompts/prompt.ts';
@@ -12,6 +13,9 @@ import { SETTINGS_CHECK } from '../../context/settings/settings-check.ts';
 import { formatOverrideCommand, type Override } from '../overrides/overrides.ts';
 import type { GeneralProgress } from '../queries/general-review.ts';
 import type { DismissedFinding } from './open-findings.ts';
+
+/** A commit status shows only a short title. */
+const MAX_TITLE_PATHS = 3;
 
 /** Anybody can read a check, so it says who can use a command. */
 export const ADVICE = {
@@ -68,7 +72,7 @@ export function describeDismissals(serious: readonly DismissedFinding[], hidden 
  */
 export function describeCoverage(readers: readonly GeneralProgress[], all: readonly GeneralProgress[]) {
   const counts = all.flatMap(({ end }) => end?.otherFiles ?? []).sort((a, b) => a.skipped - b.skipped);
-  const { excluded = 0, skipped = 0, of = 0, ofFork } = counts[0] ?? {};
+  const { excluded = 0, skipped = 0, of = 0, ofFork, held } = counts[0] ?? {};
   const others = [
     ...(excluded > 0 ? [`${plural(excluded, 'file')} excluded by reviews.paths`] : []),
     ...(skipped > 0 ? [plural(skipped, 'generated, vendored or binary file')] : []),
@@ -80,29 +84,62 @@ export function describeCoverage(readers: readonly GeneralProgress[], all: reado
     ? 'A model read every line to review, except translations of the same keys into other locales.'
     : describeReaders(readers);
   const count = excluded + skipped;
-  const unread =
-    count === 0 ? '' : `; ${count} of ${plural(of, 'file')} ${ofFork ? 'passed by fixed rules' : 'not read'}`;
-  const byRules = ofFork && describeForkFiles(ofFork, count);
+  const passed = held?.passed ?? count;
+  const masked = isByModel ? counts.find((each) => each.masked)?.masked : undefined;
+  const toShare = (files: number) => `${files} of ${plural(of, 'file')}`;
+  const unread = [
+    ...(passed > 0 ? [`${toShare(passed)} ${ofFork ? 'passed by fixed rules' : 'not read'}`] : []),
+    ...(held ? [`${toShare(held.files)} accepted by a maintainer`] : []),
+    ...(masked
+      ? [`masked values not read in ${formatPaths(masked.paths.slice(0, MAX_TITLE_PATHS), masked.files)}`]
+      : []),
+    ...(isOneLocale ? ['some translations not read'] : []),
+  ];
+  const forkText = [
+    ...(ofFork && passed > 0 ? [describePassedFiles(ofFork, passed)] : []),
+    ...(held ? [`A maintainer accepted ${plural(held.files, 'file')} that no model or rule could judge.`] : []),
+  ].join(' ');
+  const forkTitle = held
+    ? `Passed without a model: ${unread.join('; ')}`
+    : 'Passed by fixed rules: no file needs a model';
   return {
     label: isByModel
       ? 'Reviewed'
       : `Checked by fixed rules ${all.some(({ end }) => end?.isByService) ? 'and a service' : 'only'}`,
-    text: others === '' ? who : `${who} ${byRules ?? `Not read: ${others}.`}`,
+    text: [who, masked && 'It did not read masked values.', forkText || (others && `Not read: ${others}.`)]
+      .filter(Boolean)
+      .join(' '),
     /** For the title, which is all that a commit status shows. */
-    unread: isOneLocale ? `${unread}; some translations not read` : unread,
+    unread: unread.map((each) => `; ${each}`).join(''),
     /** Set if the change has no other files. */
     only: of > 0 && count === of ? others : undefined,
-    /** Set for a change from a fork: names the files that no model read. */
-    byRules,
+    /** For a change from a fork that has no other files. */
+    ofFork: ofFork && { title: forkTitle, advice: forkText },
   };
 }
 
-function describeForkFiles(paths: readonly string[], count: number): string {
-  const names = [
-    ...paths.map((path) => renderCode(path, maskSecrets)),
-    ...(count > paths.length ? [`and ${count - paths.length} more`] : []),
-  ];
-  return `Fixed rules passed these files as images, fonts, deleted binary files, or lock files with the usual package sources: ${names.join(', ')}.`;
+function describePassedFiles(paths: readonly string[], count: number): string {
+  const names = formatPaths(paths.map(quote), count);
+  return `Fixed rules passed these files as images, fonts, deleted binary files, or lock files with the usual package sources: ${names}.`;
+}
+
+export function describeWaitingFiles(files: readonly WaitingFile[]) {
+  const paths = files.slice(0, MAX_TITLE_PATHS).map(({ path }) => path);
+  return {
+    title: `Partly reviewed: a maintainer must accept ${formatPaths(paths, files.length)}`,
+    advice: formatWaitingFiles(files, quote),
+    // A commit status is too short for more codes.
+    hint: files.length === 1 ? formatAcceptCommand(files) : 'see the summary',
+  };
+}
+
+/** @param count of all files, including those in `paths` */
+function formatPaths(paths: readonly string[], count: number): string {
+  return [...paths, ...(count > paths.length ? [`and ${count - paths.length} more`] : [])].join(', ');
+}
+
+function quote(text: string): string {
+  return renderCode(text, maskSecrets);
 }
 
 function describeReaders(readers: readonly GeneralProgress[]): string {

@@ -26,6 +26,7 @@ import {
   describeDismissals,
   describeOverride,
   describeUnavailable,
+  describeWaitingFiles,
   listReviewers,
   renderTitle,
 } from './verdict-text.ts';
@@ -56,6 +57,8 @@ export interface Verdict {
   readonly title: string;
   /** Markdown: why it passes, or how to continue. */
   readonly advice: string;
+  /** Plain text: the next step, for a commit status. Default: an override. */
+  readonly hint?: string;
   /** Markdown: the state of each reviewer. */
   readonly details: string;
 }
@@ -136,11 +139,15 @@ export function judgeReview(evidence: ReviewEvidence): Verdict {
 function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling | undefined {
   const { state, exclusions, brokenSettings } = evidence;
   const serious = findings.remarks.filter(isSeriousRemark).length;
+  const waiting = state.waiting && describeWaitingFiles(state.waiting);
   if (isInProgress(evidence)) return describeProgress(state);
   // Only the service can tell whether this commit fixes its earlier findings.
   if (state.service === 'endpoint' && state.state === 'pending') return pend(formatReviewReason(state));
   if (serious > 0 && findings.areUnchecked) return PROVISIONAL;
-  if (serious > 0) return { is: 'serious', title: `${plural(serious, 'serious finding')} open`, advice: ADVICE.fix };
+  if (serious > 0) {
+    const advice = joinParagraphs([ADVICE.fix, waiting?.advice ?? '']);
+    return { is: 'serious', title: `${plural(serious, 'serious finding')} open`, advice };
+  }
   if (findings.hasUnlisted)
     return { is: 'serious', title: 'The review of this commit found a serious defect', advice: ADVICE.request };
   if (brokenSettings !== undefined)
@@ -148,7 +155,7 @@ function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling 
   const unoffered = evidence.generals.flatMap(({ general, defined, isAbsent }) => (defined && isAbsent ? general : []));
   if (state.reason === 'no-node' && unoffered.length > 0)
     return pend(`the reviewer ${unoffered.join(', ')} is not available`, ADVICE.unoffered(unoffered));
-  if (awaitsInspection(state)) return NEEDS_INSPECTION;
+  if (awaitsInspection(state)) return { ...NEEDS_INSPECTION, ...waiting };
   if (state.state === 'pending') return pend(formatReviewReason(state), advisePending(state));
   if (state.state === 'given-up') return fail(formatReviewReason(state), adviseGivenUp(state));
   if (findings.isUnreadable) return fail('earlier findings could not be read', ADVICE.access);
@@ -206,11 +213,11 @@ function findReason({ state, generals, exclusions, missed, earlier }: ReviewEvid
 
 function passAsRead(readers: readonly GeneralProgress[], { remarks }: OpenFindings, all = readers): Ruling {
   const defects = remarks.filter(({ isWish }) => !isWish);
-  const { label, text, unread, only, byRules } = describeCoverage(readers, all);
+  const { label, text, unread, only, ofFork } = describeCoverage(readers, all);
   if (only !== undefined && defects.length === 0)
-    return byRules === undefined
+    return ofFork === undefined
       ? exclude(`nothing was read, because the change has only ${only}`)
-      : { is: 'passed', because: 'excluded', title: 'Passed by fixed rules: no file needs a model', advice: byRules };
+      : { is: 'passed', because: 'excluded', ...ofFork };
   const count = defects.length === 0 ? 'no open findings' : `${plural(defects.length, 'finding')} open, none serious`;
   const is = defects.some(({ severity }) => severity === 'medium') ? 'medium' : 'passed';
   return { is, because: 'read', title: `${label}: ${count}${unread}`, advice: text };

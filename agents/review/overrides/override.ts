@@ -1,15 +1,16 @@
 import { truncate } from '#lib/truncate.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { OVERRIDE_LIMITS, type OverrideTarget } from '#protocols/records/override-record.ts';
+import { OVERRIDE_LIMITS, type OverrideTarget, toFilesTarget } from '#protocols/records/override-record.ts';
 import { parseFindingId } from '#protocols/work/finding-id.ts';
 import type { OverrideFacts, OverrideRefusal } from '#protocols/work/override.ts';
 import { isWrittenByPerson } from '#roles/policy/approvers.ts';
 import { splitWords } from '#roles/policy/command-arguments.ts';
-import { type CommandOf, findCommands } from '#roles/policy/commands.ts';
+import { type CommandOf, listEventCommands } from '#roles/policy/commands.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
 
 export type OverrideCommand = CommandOf<'override'>;
+type DecidingCommand = CommandOf<'override' | 'accept'>;
 
 /** What the mesh's own records add to the facts of the forge. */
 export interface OverrideContext extends OverrideFacts {
@@ -19,6 +20,8 @@ export interface OverrideContext extends OverrideFacts {
   readonly wasChecked: boolean;
   /** Other heads of the repository that start with the same digits. */
   readonly similarHeads: readonly string[];
+  /** Codes of the files that the reviews of this head ask a maintainer to accept. */
+  readonly waiting: readonly string[];
 }
 
 export type OverrideDecision = { readonly target: OverrideTarget; readonly reason: string } | OverrideRefusal;
@@ -29,15 +32,21 @@ export const REASON_PLACEHOLDER = 'REASON';
 /** A mistyped id of a finding, or too few digits of a hash. */
 const BROKEN_TARGET = /^(?:F-\w{4}|F[0-9a-f]{6}$|(?=.*\d)(?=.*[a-f])[0-9a-f]{4,6}$)/i;
 
-/** Returns the overrides that a person requests in a new comment, which the forge itself has reported. */
-export function listOverrideCommands(event: MeshEvent): readonly OverrideCommand[] {
+/** Returns the overrides and acceptances that a person requests in a new comment, which the forge itself has reported. */
+export function listOverrideCommands(event: MeshEvent): readonly DecidingCommand[] {
   const { comment } = event.data;
   if (comment === undefined || event.causationid !== undefined || !isWrittenByPerson(event, comment)) return [];
-  return findCommands(event, 'override');
+  return listEventCommands(event).filter((each) => each.name === 'override' || each.name === 'accept');
 }
 
 /** Decides what the command of a person who may approve overrides (W14). */
-export function decideOverride(command: OverrideCommand, context: OverrideContext): OverrideDecision {
+export function decideOverride(command: DecidingCommand, context: OverrideContext): OverrideDecision {
+  if (command.name === 'accept') {
+    const isWaiting = command.codes.every((code) => context.waiting.includes(code));
+    return isWaiting
+      ? { target: toFilesTarget(command.codes), reason: '' }
+      : { code: 'not-waiting', head: context.head };
+  }
   const target = findTarget(command, context);
   if ('code' in target) return target;
   // In a thread, a first word that looks like a hash names nothing.

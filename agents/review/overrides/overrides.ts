@@ -1,5 +1,5 @@
 import type { EventId } from '#protocols/ids.ts';
-import type { OverrideRecord } from '#protocols/records/override-record.ts';
+import { getAcceptedCodes, type OverrideRecord } from '#protocols/records/override-record.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import type { ReviewedHead } from '#roles/policy/review.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
@@ -24,21 +24,22 @@ export interface FindingOverride extends Override {
   readonly remark: string;
 }
 
+export interface FilesOverride extends Override {
+  /** Those of the accepted files. */
+  readonly codes: readonly string[];
+}
+
+export type AnyOverride = HeadOverride | FindingOverride | FilesOverride;
+
 /** Digits of a sha in the line that people copy. */
 export const SHOWN_SHA_DIGITS = 12;
 
 /** Returns all overrides of a pull request, oldest first. */
-export function listOverrides(
-  subject: string,
-  tables: Pick<Tables, 'get'>,
-): readonly (HeadOverride | FindingOverride)[] {
-  return (getRow(tables, 'overrides', subject) ?? []).map(({ target, by, reason, decidedAt, eventId }) => ({
-    ...target,
-    by,
-    reason,
-    at: decidedAt,
-    eventId,
-  }));
+export function listOverrides(subject: string, tables: Pick<Tables, 'get'>): readonly AnyOverride[] {
+  return (getRow(tables, 'overrides', subject) ?? []).map(({ target, by, reason, decidedAt, eventId }) => {
+    const codes = getAcceptedCodes(target);
+    return { ...(codes ? { codes } : target), by, reason, at: decidedAt, eventId };
+  });
 }
 
 /** Returns the first override of exactly this head on this base. */

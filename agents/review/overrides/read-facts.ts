@@ -2,6 +2,7 @@ import { parseRemarkId } from '#protocols/effects/marker.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { OverrideFacts } from '#protocols/work/override.ts';
+import { findCommands } from '#roles/policy/commands.ts';
 import type { IssueRef } from '#roles/ports/forge/forge.ts';
 import type { ReviewThreads } from '#roles/ports/forge/review-threads.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
@@ -12,7 +13,6 @@ import { loadPullRecords } from '../pull-records.ts';
 import { hasId } from '../remarks/remarks.ts';
 import { collectAllRemarks } from '../remarks/restore-remarks.ts';
 import { getSubjectNumber } from '../tables/pulls.ts';
-import { listOverrideCommands } from './override.ts';
 
 export interface OverrideReaderParts extends EventHistoryParts {
   readonly forge: Pick<SealedForge, 'pullRequest' | 'commits' | 'reviewComments' | 'rewrites'>;
@@ -68,7 +68,7 @@ async function findThread(self: string | undefined, read: Read): Promise<Overrid
 /** The pull request also has the findings whose records have expired. */
 async function selectKnownFindings(read: Read): Promise<string[]> {
   const { event, at, head, threads, redact, signal } = read;
-  const ids = listOverrideCommands(event).flatMap(({ finding }) => finding ?? []);
+  const ids = findCommands(event, 'override').flatMap(({ finding }) => finding ?? []);
   if (ids.length === 0) return [];
   const { reviews, verdicts } = await loadPullRecords(event.subject, read);
   const published = await readPublished(at, event, threads, signal);
@@ -77,7 +77,7 @@ async function selectKnownFindings(read: Read): Promise<string[]> {
 }
 
 async function compareCommits({ event, forge, at, head, signal }: Read): Promise<OverrideFacts['commits']> {
-  if (listOverrideCommands(event).every(({ hash = head }) => hash === head)) return undefined;
+  if (findCommands(event, 'override').every(({ hash = head }) => hash === head)) return undefined;
   const { items, cut } = await forge.commits(at, signal);
   // The head itself differs at no digit, which gives -1.
   const shared = items.map(({ sha }) => [...head].findIndex((digit, i) => digit !== sha[i]));

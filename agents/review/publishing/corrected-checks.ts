@@ -23,7 +23,7 @@ export interface CorrectedCheck {
 
 /**
  * Returns corrected checks for generals whose check counted a remark that has since been rejected, withdrawn or
- * overridden. A resolved thread corrects none, because it can be reopened.
+ * overridden, or a file that has since been accepted. A resolved thread corrects none, because it can be reopened.
  */
 export async function correctChecks(input: CorrectedChecksInput): Promise<readonly CorrectedCheck[]> {
   const corrected: CorrectedCheck[] = [];
@@ -33,9 +33,9 @@ export async function correctChecks(input: CorrectedChecksInput): Promise<readon
     const dismissed = own.filter(
       ({ dismissal, isRejected }) => isRejected || (dismissal !== undefined && dismissal.how !== 'resolved'),
     );
-    if (dismissed.length === 0) continue;
+    if (dismissed.length === 0 && !review.hasLaterAcceptance) continue;
     const body = buildCorrectedBody(review, own, input.redact);
-    if (!dismissed.some((remark) => isFoundIn(review, remark))) {
+    if (!review.hasLaterAcceptance && !dismissed.some((remark) => isFoundIn(review, remark))) {
       // A remark about an earlier commit counted only if the general did not know of its dismissal yet.
       shown ??= await input.loadChecks();
       const conclusion = shown.find(({ name }) => name === review.general)?.conclusion;

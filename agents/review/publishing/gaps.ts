@@ -1,4 +1,5 @@
 import { findGeneralKind, hasTrait } from '#protocols/generals.ts';
+import type { Incomplete } from '#protocols/work/result.ts';
 import { hasSkippedFiles } from '#protocols/work/review-team.ts';
 import { serviceName } from '#roles/policy/failure.ts';
 import { findLastFailure, isEnded } from '#roles/replica/tables/event-history.ts';
@@ -41,6 +42,11 @@ export function isFullyRead({ incomplete, passed }: Review): boolean {
   return incomplete === undefined && passed === undefined;
 }
 
+function formatStandaloneNotice(incomplete: Incomplete, redact: Redact): string {
+  if (incomplete.waiting) return `${formatIncompleteNotice(incomplete, redact)} and run this review again.`;
+  return (incomplete.cause === 'size' ? formatIncompleteNotice : formatIncompleteReason)(incomplete, redact);
+}
+
 /** @param isStandalone set if no node may be there to retry */
 export function findReviewGaps(
   head: string,
@@ -57,7 +63,7 @@ export function findReviewGaps(
     const isBystander = findGeneralKind(general) !== undefined && !hasTrait(general, 'reviews-commits');
     if (isBystander && joined === undefined && retryAt === undefined && hasComplete) return [];
     const facts = { isPartial: state === 'partial', needsNotice: cause !== 'no-model' };
-    const format = isStandalone && incomplete.cause !== 'size' ? formatIncompleteReason : formatIncompleteNotice;
+    const format = isStandalone ? formatStandaloneNotice : formatIncompleteNotice;
     const text = cancelledBy ? formatCancelledNotice(cancelledBy, redact) : format(incomplete, redact);
     return [{ title: note.title, text, ...facts }];
   });

@@ -19,6 +19,7 @@ import {
 } from '#roles/replica/tables/event-history.ts';
 import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { yieldsToRequest } from '../../repository/diff/review-scope.ts';
+import type { Acceptances } from '../overrides/acceptances.ts';
 import { deriveReader, type ReviewEnd } from '../tables/review-ends.ts';
 import { deriveRetryId, type RetriedTask } from './review-retry.ts';
 import { isTaskOf, type ReviewEvent, type TaskEnd, type TimedRequest } from './review-tasks.ts';
@@ -59,6 +60,7 @@ export interface ProgressContext {
   /** Whether a person has requested the review of this head. */
   readonly isRequested: boolean;
   readonly requests: readonly TimedRequest[];
+  readonly acceptances: Acceptances;
   /** Whether fixed rules do not suffice. */
   readonly needsModel: boolean;
   /** If so, the nodes that have a model and a credential for the forge. */
@@ -130,7 +132,11 @@ const ONLY_RULES = { state: 'given-up', reason: 'incomplete', cause: REVIEW_CAUS
 type CommonFacts = Pick<GeneralReview, 'general' | 'attempts' | 'canRetry'>;
 type OwnEvent = ReturnType<typeof narrowTo>;
 
-function narrowTo(general: string, { eventId, at, history, ...event }: ReviewEvent, { tables }: ProgressContext) {
+function narrowTo(
+  general: string,
+  { eventId, at, history, ...event }: ReviewEvent,
+  { tables, acceptances }: ProgressContext,
+) {
   const isOwn = (name: string) => name === general || (isTaskOf(name, general) && !event.generals.includes(name));
   const isAsked = event.generals.includes(general);
   const tasks = history?.tasks.filter((task) => isOwn(task.general)) ?? [];
@@ -138,9 +144,17 @@ function narrowTo(general: string, { eventId, at, history, ...event }: ReviewEve
   const isOff = ({ reason, cluster = '' }: (typeof waits)[number]) =>
     reason === NOBODY_OFFERS || getRow(tables, 'generals', tableKey(cluster, general))?.status === 'inactive';
   const isAbsent = event.absent.includes(general) || (tasks.length === 0 && waits.length > 0 && waits.every(isOff));
-  const ends = event.ends.filter((end) => isOwn(end.general) && !(isAbsent && end.outcome === 'dead'));
+  const ends = event.ends
+    .filter((end) => isOwn(end.general) && !(isAbsent && end.outcome === 'dead'))
+    .map((end) => withoutAcceptedFiles(end, acceptances));
   const unrecorded = isAsked && !isAbsent && ends.length === 0 ? findUnrecordedResult(history, tasks) : undefined;
   return { eventId, at, history, isAsked, tasks, ends, isAbsent, isWaiting: waits.length > 0, unrecorded };
+}
+
+function withoutAcceptedFiles(end: TaskEnd, acceptances: Acceptances): TaskEnd {
+  if (end.waiting === undefined) return end;
+  const waiting = end.waiting.filter(({ code }) => !acceptances.has(code));
+  return { ...end, waiting, cause: waiting[0]?.cause, outcome: waiting.length === 0 ? 'complete' : 'incomplete' };
 }
 
 /**

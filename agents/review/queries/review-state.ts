@@ -14,6 +14,7 @@ import { hasRecordedModel, listEquippedNodes } from '#roles/replica/queries/node
 import { type Observe, Remembered } from '#roles/replica/queries/remembered.ts';
 import { getKeptCopies } from '#roles/replica/tables/kept.ts';
 import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
+import { getAcceptances } from '../overrides/acceptances.ts';
 import { getReviewablePull } from '../overrides/merged.ts';
 import { findDefinedReviewer, isWithdrawn, omitAbsent } from './defined-reviewers.ts';
 import {
@@ -102,6 +103,7 @@ export async function loadHeadReview(
     tables,
     isRequested: commit?.isRequested === true,
     requests,
+    acceptances: getAcceptances(subject, tables),
     ...observeSurroundings(observe),
   };
   const derive = (model: Pick<ProgressContext, 'needsModel' | 'equipped'>) =>
@@ -119,11 +121,19 @@ export async function loadHeadReview(
     base: pull.base,
     head: pull.head,
     ...combine(generals, known, pull),
+    ...omitUndefined({ waiting: listWaitingFiles(generals) }),
     // The schema drops the evidence, which is not part of the API.
     generals: generals.map((each) => GeneralReviewSchema.parse(each)),
   };
   const unavailable = requested.filter((name) => !generals.some(({ general }) => general === name));
   return { ...known, state, generals, unavailable, queued: listQueuedRequests(events), withdrawn };
+}
+
+/** Returns undefined unless accepting these files completes every review that waits for a maintainer. */
+function listWaitingFiles(generals: readonly GeneralProgress[]): ReviewState['waiting'] {
+  const lists = generals.filter(awaitsInspection).map(({ end }) => end?.waiting);
+  if (lists.length === 0 || lists.includes(undefined)) return undefined;
+  return [...new Map(lists.flatMap((list = []) => list.map((file) => [file.code, file] as const))).values()];
 }
 
 /** A function of its own, because a remembered result holds on to the scope of these closures. */

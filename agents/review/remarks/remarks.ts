@@ -31,6 +31,8 @@ export interface Review {
   readonly caveats?: Result['caveats'];
   /** Generated, vendored and binary files. */
   readonly skipped?: Result['skipped'];
+  /** Set if a maintainer has accepted some of its files since it was recorded. */
+  readonly hasLaterAcceptance?: true;
   /** Set if rules answered. */
   readonly degraded?: string;
   /** Set if the general skipped the change because it was not needed. */

@@ -16,7 +16,7 @@ export type ReviewEnd = Row<'review_ends'>['ends'][SlotId];
  */
 export const REVIEW_ENDS: Projection = {
   name: 'review-ends',
-  version: 6,
+  version: 7,
   tables: ['review_ends'],
   keeps: () => true,
   ignoresCopies: 'outdated',
@@ -81,7 +81,8 @@ function describeResult(result: Result): Omit<ReviewEnd, 'at'> | undefined {
     ...(review?.carried && { carried: review.carried }),
     ...(review?.narrowed && { narrowed: review.narrowed }),
     ...(review?.awaits && { requests: review.awaits }),
-    ...(cause === undefined &&
+    ...(incomplete?.waiting && { waiting: incomplete.waiting }),
+    ...((cause === undefined || incomplete?.waiting) &&
       omitUndefined({ read: deriveReader(result), passed, paths: review?.paths, otherFiles: review?.otherFiles })),
   };
 }

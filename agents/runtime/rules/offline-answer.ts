@@ -1,5 +1,6 @@
 import { plural } from '#lib/plural.ts';
 import { formatCause, type IncompleteCause } from '#protocols/work/incomplete.ts';
+import type { Incomplete } from '#protocols/work/result.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import type { Listing } from '#roles/ports/forge/forge.ts';
@@ -9,7 +10,7 @@ import { bypassGate } from '../../context/gate/gate-forge.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
-import { fetchChangedFiles, findSkipReason, lacksPatch } from '../../repository/diff/changed-files.ts';
+import { describeUnread, fetchChangedFiles, findSkipReason, lacksPatch } from '../../repository/diff/changed-files.ts';
 import type { ChangeUnderReview, LineFinding } from './facts/change.ts';
 import { ALL_FACT_TOPICS, type FactTopic, findFacts, needsPaths, selectFullTextFiles } from './facts/facts.ts';
 import { analyseOffline, describeFallback, type FallbackReason, formatFallbackCause } from './offline-rules.ts';
@@ -99,8 +100,8 @@ async function answerWithEverything(step: StepContext, failure: FallbackReason |
   return { ...observed, answer: fitAnswer(answer), ...coverage };
 }
 
-function markNotDone(cause: IncompleteCause | undefined): Pick<Analysis, 'incomplete'> {
-  return cause === undefined ? {} : { incomplete: { state: 'not-done', cause } };
+function markNotDone(cause: IncompleteCause | undefined, unread?: Incomplete['unread']): Pick<Analysis, 'incomplete'> {
+  return cause === undefined ? {} : { incomplete: { state: 'not-done', cause, ...(unread && { unread }) } };
 }
 
 async function scanChange(step: StepContext): Promise<Scan> {
@@ -117,16 +118,16 @@ async function scanChange(step: StepContext): Promise<Scan> {
   if (change === undefined)
     return { summary: 'fixed rules could not read the diff', findings: [], coverage: markNotDone('diff') };
   const findings = (await findFacts(change, topics)).map(maskFact);
-  const isPartial =
-    change.isCut ||
-    change.lacksContext ||
-    change.files.some((file) => lacksPatch(file) && findSkipReason(file) === undefined);
+  const source = change.files.filter((file) => findSkipReason(file) === undefined);
+  const patchless = source.filter(lacksPatch);
+  const isPartial = change.isCut || change.lacksContext || patchless.length > 0;
   const lines = isPartial ? 'the part of the diff that they could read' : 'the changed lines';
   const summary =
     findings.length === 0
       ? `fixed rules found nothing in ${lines}`
       : `fixed rules found ${plural(findings.length, 'problem')} in ${lines}, and nothing else was reviewed`;
-  const gap = isPartial && markNotDone(change.isCut ? 'size' : 'diff');
+  const unread = change.isCut || change.lacksContext ? undefined : describeUnread(patchless, source.length);
+  const gap = isPartial && markNotDone(change.isCut ? 'size' : 'diff', unread);
   return { summary, findings, coverage: { ...(isPullRequest && { read: 'rules' }), ...gap } };
 }
 

@@ -7,6 +7,7 @@ import { hasTrait, resolveGeneralName } from '#protocols/generals.ts';
 import { buildSlotId } from '#protocols/ids.ts';
 import type { Manifest } from '#protocols/manifest.ts';
 import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import { toFilesTarget } from '#protocols/records/override-record.ts';
 import type { NewRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Result } from '#protocols/work/result.ts';
@@ -18,6 +19,7 @@ import { buildRouteTable } from '#roles/orchestrator/routing/definitions/route-t
 import { routeEvent } from '#roles/orchestrator/routing/routes.ts';
 import type { LoadedGenerals } from '../../adapters/templates/generals.ts';
 import type { Config } from '../../node/config/config.ts';
+import type { Acceptance } from './acceptances.ts';
 
 const FAILED_ANALYSIS: Analysis = {
   ...createNoteAnalysis('Not reviewed.'),
@@ -181,6 +183,18 @@ export async function recordDistribution(
   const decision = { revision: 0, number: 0, rule: 'asked', strategy: 'round_robin', priority: 'high', deadline: 0 };
   const { id: eventId, subject, kind } = event;
   await journal.append({ ...header, type: 'distribution', eventId, subject, kind, ...decision, slots, waiting: [] });
+}
+
+export async function recordAcceptances(
+  { id: eventId, subject }: MeshEvent,
+  accepted: readonly Acceptance[],
+  { journal, runtime }: HandlerParts,
+): Promise<void> {
+  for (const { by, codes } of accepted) {
+    const at = timestamp(runtime);
+    const target = toFilesTarget(codes);
+    await journal.append({ type: 'override', at, subject, target, by, reason: '', eventId, decidedAt: at });
+  }
 }
 
 export async function recordOutcomes(

@@ -8,6 +8,7 @@ import { NO_REVIEW_DEFAULTS } from '#protocols/repositories/review-defaults.ts';
 import { canWrite, mayBePrivateMember, UNKNOWN_ACCOUNT, WRITER_ASSOCIATION } from '#roles/policy/trust.ts';
 import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { CloneCache } from '../../adapters/git/reader/clone-cache.ts';
+import { loadAcceptances } from './acceptances.ts';
 import { withCache } from './cached-forge.ts';
 import { toExclusionLayers } from './exclusions.ts';
 import { connectToPull, toReadCredentials } from './pull-forge.ts';
@@ -56,6 +57,7 @@ export async function openPullTarget(request: ReviewRequest, parts: TargetParts)
     { credentials, clock: runtime },
   );
   const name = `${repository}#${number}`;
+  const { accepted, notes } = await loadAcceptances(pull, forge, parts.config, signal);
   const target: ReviewTarget = {
     change: { kind: 'pull-request', name, repository, url: pull.url, base: base.sha, head: expectedHead ?? head.sha },
     pull,
@@ -64,7 +66,8 @@ export async function openPullTarget(request: ReviewRequest, parts: TargetParts)
     directories: clones,
     source: { siteUrl, credentials, privateAccess: { forge: client.forge, credentials } },
     ...(destination && { destination }),
-    notes: post && author.note !== undefined ? [author.note] : [],
+    accepted,
+    notes: [...(post && author.note !== undefined ? [author.note] : []), ...notes],
   };
   if (expectedHead === undefined || expectedHead === head.sha) return target;
   const note = `The head of ${name} is ${head.sha}, not ${expectedHead}. Use the review of the newer commit, or omit --head.`;

@@ -10,6 +10,7 @@ import type { MeshRecord } from '#protocols/records/record.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import { type AssumedContext, CONTEXT_FULL, ContextFullSchema } from '#protocols/work/context-window.ts';
 import { formatCause, type IncompleteCause, type PartnerCause } from '#protocols/work/incomplete.ts';
+import { formatWaitingFiles } from '#protocols/work/waiting-files.ts';
 import { getContextOverflow, isPolicyRefusal, isWorkspaceRefused } from '#roles/ports/models/model-provider.ts';
 import type { ConfiguredProvider } from '../../node/models/model-plan.ts';
 import type { GeneralOutcome } from './generals.ts';
@@ -53,6 +54,8 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
   'fork-source': CHECK_BY_HAND,
   'fork-binary': CHECK_BY_HAND,
   'fork-excluded': CHECK_BY_HAND,
+  'fork-masked': CHECK_BY_HAND,
+  'fork-large': CHECK_BY_HAND,
   'own-exclusion':
     'Commit a new pattern to the base of the change first, rebase past a removed one, or check these files yourself.',
   settings: 'Fix .mindmesh.yaml on the base branch and commit it.',
@@ -91,8 +94,9 @@ export function toGeneralReview(
   const detail = incomplete.problem ?? degraded;
   const problem = cause?.message ?? [...new Set([formatCause(incomplete), detail])].filter(Boolean).join(': ');
   const fix = (cause && findFix(cause)) ?? error?.fix ?? FIX_BY_CAUSE[incomplete.cause] ?? 'Run the command again.';
-  const { state, unread } = incomplete;
-  return { ...general, state, summary: answer.summary, problem, fix, unread };
+  const { state, unread, waiting } = incomplete;
+  const acceptance = waiting && `${formatWaitingFiles(waiting, (text) => `\`${text}\``)} and run this review again.`;
+  return { ...general, state, summary: answer.summary, problem, fix: acceptance ?? fix, unread };
 }
 
 /** Returns what a general did, for its last line of progress. */

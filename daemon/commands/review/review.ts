@@ -25,6 +25,7 @@ import { createOpenedEvent, measureChange, toRequestedEvent } from './event.ts';
 import { collectFindings } from './findings.ts';
 import {
   type GeneralOutcome,
+  recordAcceptances,
   runGenerals,
   type Selection,
   selectGenerals,
@@ -188,6 +189,7 @@ async function reviewIn(
     threads: destination?.threads,
   };
 
+  await recordAcceptances(event, target.accepted ?? [], parts);
   const mismatches = listMismatches(tried, opened, changed.items);
   for (const warning of target.warnings ?? []) onProgress(warning);
   const inputs = { request, config, tried, pull, event, manifests, team, files: changed.items, signal, onProgress };

@@ -9,6 +9,7 @@ import type { LocalCheckout } from '../../adapters/git/origin/checkout-origin.ts
 import type { GitCredentialProvider, PrivateAccess } from '../../adapters/git/origin/forge-origin.ts';
 import type { GitDirectories } from '../../adapters/git/reader/git-directories.ts';
 import type { Config } from '../../node/config/config.ts';
+import type { Acceptance } from './acceptances.ts';
 
 /** A change to review, in the form that generals expect: a pull request on a forge. */
 export interface ReviewTarget {
@@ -22,6 +23,8 @@ export interface ReviewTarget {
   readonly exclusions: readonly ReviewLayer[];
   /** Set if the change cannot be determined. Nothing is reviewed then, and a note says why. */
   readonly isUnknown?: boolean;
+  /** The files of a fork that maintainers have accepted in comments. */
+  readonly accepted?: readonly Acceptance[];
   /** Set if the review is to be published. */
   readonly destination?: ReviewDestination;
   /** Notes that are also shown before the first model call, because the user may want to start again. */

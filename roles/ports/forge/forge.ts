@@ -202,7 +202,7 @@ export interface ChangedFile {
   /** After and before the change. Absent for a regular file, and on the side where the file does not exist. */
   readonly mode?: FileMode;
   readonly previousMode?: FileMode;
-  /** Git's id of the new content, if `patch` changes an existing file. */
+  /** Git's id of the content after the change. Absent for a removed file. */
   readonly blobId?: string;
   readonly isBinary?: true;
   /** It has or may have changed lines, but no complete patch was available. `patch` is absent. */

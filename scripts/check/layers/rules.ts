@@ -142,6 +142,8 @@ const PAST_THE_GATE: readonly Restriction[] = [
       'agents/develop/developer/fix/proven-tests.ts',
       // The fixed rules must see a committed key.
       'agents/runtime/rules/offline-answer.ts',
+      // The rule for the sources of packages needs no model, so it reads excluded lock files too.
+      'agents/context/task/lock-files.ts',
       // It applies the file rules to logs.
       'agents/develop/checks/failed-checks.ts',
     ],

@@ -1,6 +1,6 @@
 import { MAX_MANIFEST_READS } from '../../../agents/context/gate/gate-changes.ts';
-import { MAX_LOCK_FILE_READS } from '../../../agents/context/task/fork-files.ts';
 import { MAX_LOG_KEY_FILES } from '../../../agents/context/task/key-mask.ts';
+import { MAX_LOCK_FILE_READS } from '../../../agents/context/task/lock-files.ts';
 import { MAX_HEADER_READS, MIN_HEADER_READ_LINES } from '../../../agents/context/task/marked-files.ts';
 import { MAX_MOVED_FILES } from '../../../agents/context/task/moved-files.ts';
 import { MAX_SUITE_FILES } from '../../../agents/proof/judge.ts';
@@ -18,6 +18,7 @@ import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../../agents/repository/briefing
 import { MAX_REVIEW_RULES } from '../../../agents/repository/briefing/review-rules.ts';
 import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../../agents/repository/briefing/rule-files.ts';
 import { MAX_SOURCE_PATCH_CHARS } from '../../../agents/repository/code/changed-sources.ts';
+import { MAX_NAMED_FILES } from '../../../agents/repository/diff/changed-files.ts';
 import { MAX_FINDINGS } from '../../../agents/review/check/check-findings.ts';
 import { EVIDENCE_SIZES } from '../../../agents/review/check/evidence.ts';
 import { MAX_MATCHES } from '../../../agents/review/check/searches.ts';
@@ -34,6 +35,7 @@ import { PERMISSION_WAIT_MS } from '../../../protocols/repositories/permission.t
 import { MAX_CHARS as MAX_SETTINGS_CHARS } from '../../../protocols/repositories/read-repository-settings.ts';
 import { MAX_INSTRUCTION_CHARS } from '../../../protocols/repositories/repository-settings.ts';
 import { MAX_WHOLE_SUITE_CRATES, MAX_WHOLE_SUITE_GO_FILES } from '../../../protocols/work/proof.ts';
+import { MAX_WAITING_FILES } from '../../../protocols/work/waiting-files.ts';
 import { MAX_COMMANDS } from '../../../roles/policy/commands.ts';
 import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS } from '../../../roles/policy/proof.ts';
 import { characters, count, duration, type Limits, size } from './limit.ts';
@@ -69,6 +71,12 @@ export const REVIEW_LIMITS: Limits = {
       count(MAX_LOCK_FILE_READS),
       'The rule and the reviewers read the diff of the others, and of a file that is too large to fetch.',
     ],
+    [
+      'Files of a fork that a maintainer can accept',
+      count(MAX_WAITING_FILES),
+      'A change with more unread files needs an override.',
+    ],
+    ['Skipped, masked or accepted files that a review names', count(MAX_NAMED_FILES), 'The others are counted.'],
     ['Files moved out of excluded paths', count(MAX_MOVED_FILES), 'The review is partial.'],
     [
       'Diff outside the field of a specialist',

@@ -7,6 +7,7 @@ import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { parseRepositoryName } from '../../../protocols/repositories/repository-name.ts';
 import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
 import { derivePolledId } from '../../../roles/aggregator/poll/act-matcher.ts';
+import { findCommands } from '../../../roles/policy/commands.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { startedNode } from '../../fakes/replica-node.ts';
 import { type ForgeLab, openChange } from '../../support/forge-lab.ts';
@@ -49,7 +50,7 @@ export function overridesSuite(lab: ForgeLab): void {
     for (const event of await pollOverrides(at.number)) {
       const { base, head, thread, findings, commits } = (await read(event, SIGNAL)) ?? assert.fail('no facts');
       assert.deepEqual([base, head], ['main', sha]);
-      found[listOverrideCommands(event)[0]?.reason ?? ''] = thread ?? commits ?? findings;
+      found[findCommands(event, 'override')[0]?.reason ?? ''] = thread ?? commits ?? findings;
     }
     assert.deepEqual(found, {
       'line 2': { remark: '1a2b3c' },

@@ -25,8 +25,22 @@ export function readsSuite(lab: ForgeLab): void {
     assert.deepEqual(pull.head, { ref: head, sha, repository });
     const { items, cut } = await forge.changedFiles(at, SIGNAL);
     assert.deepEqual(items, [
-      { path: 'blob.bin', status: 'modified', additions: 0, deletions: 0, isBinary: true },
-      { path: 'n.txt', status: 'added', additions: 1, deletions: 0, patch: '@@ -0,0 +1 @@\n+n' },
+      {
+        path: 'blob.bin',
+        status: 'modified',
+        additions: 0,
+        deletions: 0,
+        isBinary: true,
+        blobId: '97cc663ca01800f83407f765dbdcd4736efa86bc',
+      },
+      {
+        path: 'n.txt',
+        status: 'added',
+        additions: 1,
+        deletions: 0,
+        patch: '@@ -0,0 +1 @@\n+n',
+        blobId: '8ba3a16384aacc37d01564b28401755ce8053f51',
+      },
       {
         path: 'src/a.ts',
         status: 'modified',

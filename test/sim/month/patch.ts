@@ -25,7 +25,7 @@ export function changesBetween(
     const status = before[path] === undefined ? 'added' : after[path] === undefined ? 'removed' : 'modified';
     const file = { path, status, ...omitUndefined({ mode: modes[path], previousMode: oldModes[path] }) } as const;
     if (before[path] === after[path]) return { ...file, additions: 0, deletions: 0 };
-    const blob = status === 'modified' && { blobId: computeDigest(now, 40) };
+    const blob = status !== 'removed' && { blobId: computeDigest(now, 40) };
     return { ...file, ...blob, additions: now.length, deletions: old.length, patch: patchOf(old, now) };
   });
 }

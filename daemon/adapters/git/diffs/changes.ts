@@ -76,10 +76,9 @@ export async function computeChanges(
   const items = all
     .filter((change) => listed.has(change))
     .map((change): ChangedFile => {
-      const { before, after, ...file } = change;
-      if (!hasNewContent(change)) return file;
-      const content = compared.get(change) ?? { isOmitted: true };
-      return { ...file, ...content, ...(before && after && content.patch !== undefined && { blobId: after.id }) };
+      const { before: _, after, ...rest } = change;
+      const file = { ...rest, ...(after && { blobId: after.id }) };
+      return hasNewContent(change) ? { ...file, ...(compared.get(change) ?? { isOmitted: true }) } : file;
     });
   return { items, cut: items.length < all.length };
 }

@@ -6,6 +6,9 @@ import type { Display } from './rendering.ts';
 const DEFAULT_WIDTH = 100;
 const MIN_WIDTH = 40;
 
+/** Stands for a space at which no line may break. */
+const NO_BREAK = '\u00a0';
+
 /** Returns the width available to prose that is indented by `indent` columns. */
 export function textWidth({ width = DEFAULT_WIDTH }: Display, indent = 2): number {
   return Math.max(MIN_WIDTH, width - indent);
@@ -13,7 +16,14 @@ export function textWidth({ width = DEFAULT_WIDTH }: Display, indent = 2): numbe
 
 /** Breaks a text at spaces into lines of at most `width` columns; a longer word gets its own line. */
 export function wrap(text: string, width: number): string[] {
-  return wrapAnsi(text.replaceAll(/ {2,}/g, ' '), width).split('\n').filter(Boolean);
+  // Such a command is often wider than the window, and works only on one line.
+  const joined = text.replaceAll(/`\/mindmesh accept [^`]+`/g, joinWords).replaceAll(/ {2,}/g, ' ');
+  const lines = wrapAnsi(joined, width).split('\n').filter(Boolean);
+  return text.includes(NO_BREAK) ? lines : lines.map((line) => line.replaceAll(NO_BREAK, ' '));
+}
+
+function joinWords(text: string): string {
+  return text.replaceAll(' ', NO_BREAK);
 }
 
 /** Like `wrap`, for values such as JSON: also breaks after `,` and `|`, and keeps repeated spaces within a line. */
@@ -32,9 +42,6 @@ export function wrapHanging(mark: string, text: string, width: number, indent = 
   return wrap(text, Math.max(30, width - indent)).map((line, i) => (i === 0 ? mark : ' '.repeat(indent)) + line);
 }
 
-/** Stands for a space at which no line may break. */
-const NO_BREAK = '\u00a0';
-
 /**
  * Wraps a text to the window, but never within a `command`, which people copy. In a pipe it stays one line, for grep.
  * @param hanging further indent of all lines but the first
@@ -42,7 +49,7 @@ const NO_BREAK = '\u00a0';
 export function renderParagraph(text: string, display: Display, { indent = 0, hanging = 0 } = {}): string {
   const margin = ' '.repeat(indent);
   if (display.width === undefined) return `${margin}${text}\n`;
-  const unbreakable = text.replaceAll(/`[^`]+`/g, (command) => command.replaceAll(' ', NO_BREAK));
+  const unbreakable = text.replaceAll(/`[^`]+`/g, joinWords);
   const lines = wrap(unbreakable, textWidth(display, indent + hanging));
   return `${margin}${lines.join(`\n${margin}${' '.repeat(hanging)}`).replaceAll(NO_BREAK, ' ')}\n`;
 }

@@ -52,6 +52,7 @@ export async function computeFingerprint(
 ): Promise<string> {
   const { request, config, tried, pull, event, files, manifests, team } = inputs;
   const { model, embeddings, effects, sandbox, node } = config;
+  const mayBeFork = request.url !== undefined && pull.head.repository !== pull.repository;
   const all = {
     build,
     settings: { model, embeddings, offline: effects.offline, post: request.post, proofs: request.prove && sandbox },
@@ -60,6 +61,8 @@ export async function computeFingerprint(
     subject: [pull.url, event.subject, getTrustLevel(event)],
     guidance: await loadGuidance(inputs, parts),
     change: files.map(describeEdit),
+    // A fork's unread files pass only with the content that was judged or accepted.
+    unread: mayBeFork && files.map(({ patch, blobId }) => patch === undefined && (blobId ?? pull.head.sha)),
     // Another commit may have other modes.
     head: files.some(hasUnknownMode) && pull.head.sha,
   };

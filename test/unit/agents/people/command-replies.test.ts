@@ -135,7 +135,7 @@ test('people / replies / help lists the commands that work there, and a stranger
   assert.equal(await listHelp({}), 'ok deny steer pause resume cancel forget help');
   assert.equal(
     await listHelp(onPull('/mindmesh help')),
-    'review why ask fix prove override ok deny steer pause resume cancel forget help',
+    'review why ask fix prove override accept ok deny steer pause resume cancel forget help',
   );
   assert.equal(await listHelp(onPull('/mindmesh help', WRITER, 'ada')), 'review why ask help');
   assert.equal(await listHelp(onPull('/mindmesh help', WRITER)), '');

@@ -26,10 +26,9 @@ export type FileEntry = z.infer<typeof FileSchema>;
 export function toChangedFile(entry: FileEntry): ChangedFile {
   const { filename: path, additions, deletions, patch, previous_filename: previousPath } = entry;
   const status = toFileStatus(entry.status);
-  const file = { path, status, additions, deletions, ...omitUndefined({ previousPath }) };
-  const blobId = status === 'added' || status === 'removed' ? undefined : entry.sha;
-  if (patch)
-    return isCompletePatch(patch, entry) ? { ...file, patch, ...(blobId && { blobId }) } : { ...file, isOmitted: true };
+  const blobId = status === 'removed' ? undefined : (entry.sha ?? undefined);
+  const file = { path, status, additions, deletions, ...omitUndefined({ previousPath, blobId }) };
+  if (patch) return isCompletePatch(patch, entry) ? { ...file, patch } : { ...file, isOmitted: true };
   if (additions + deletions > 0) return { ...file, isOmitted: true };
   if (entry.sha === EMPTY_BLOB && (status === 'added' || status === 'removed')) return file;
   return hasBinaryName(file) ? { ...file, isBinary: true } : { ...file, isOmitted: true };

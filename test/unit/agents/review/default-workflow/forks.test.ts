@@ -5,6 +5,8 @@ import { loadShareableChange } from '../../../../../agents/repository/diff/share
 import { loadGenerals } from '../../../../../daemon/adapters/templates/generals.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
+import { MAX_WAITING_FILES } from '../../../../../protocols/work/waiting-files.ts';
+import { parseCommands } from '../../../../../roles/policy/commands.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
@@ -114,23 +116,78 @@ test('forks / the model reads a lock file that is too large for the rule', async
 
 const ELSEWHERE = updateTo(TARBALL.replace('registry.npmjs.org', 'downloads.example'));
 const EXCLUDING = { '.mindmesh.yaml': 'reviews:\n  paths: ["!vendor/**"]\n' };
+const NO_LOCKS = { '.mindmesh.yaml': 'reviews:\n  paths: ["!yarn.lock"]\n' };
+const KEY = edit('.env', 'DB_PASSWORD=made-up-7Hq2');
+const HUGE: ChangedFile = { path: 'data.csv', status: 'added', additions: 0, deletions: 0, isOmitted: true };
+const MOVED: ForgeContent = {
+  changed: [{ ...edit('.env'), status: 'renamed', previousPath: 'vendor/a.go' }],
+  files: { ...EXCLUDING, '.env': 'DB_PASSWORD=made-up-7Hq2\n' },
+};
 const HELD: readonly (readonly [name: string, content: ForgeContent, cause: string, path: string])[] = [
   ['an address on another host', ELSEWHERE, 'fork-source', 'yarn.lock'],
   ['such an address in a large lock file', { ...ELSEWHERE, files: {} }, 'fork-source', 'yarn.lock'],
   ['the address of another package', updateTo(TARBALL.replaceAll('tiny', 'other')), 'fork-source', 'yarn.lock'],
   ['a binary file', { changed: [edit('README.md'), addBinary('lib/a.jar')] }, 'fork-binary', 'lib/a.jar'],
   ['only an excluded file', { changed: [edit('vendor/a.go')], files: EXCLUDING }, 'fork-excluded', 'vendor/a.go'],
+  ['a masked value', { changed: [KEY] }, 'fork-masked', '.env'],
+  ['a masked value in a file that was excluded', MOVED, 'fork-masked', '.env'],
+  ['a file without a diff', { changed: [edit('README.md'), HUGE] }, 'fork-large', 'data.csv'],
+  ['only a file without a diff', { changed: [HUGE] }, 'fork-large', 'data.csv'],
 ];
 for (const [name, content, cause, path] of HELD) {
   test(`forks / ${name} leaves the review partial until a maintainer decides (W12)`, async () => {
     for (const hasModel of [true, false]) {
       const { incomplete = assert.fail('complete'), prompts } = await review(content, { hasModel });
       assert.deepEqual([incomplete.state, incomplete.cause, incomplete.unread?.paths], ['partial', cause, [path]]);
-      assert.match(formatIncompleteNotice(incomplete, String), /A maintainer must check these files/);
-      assert.doesNotMatch(prompts, /content of vendor/);
+      const notice = formatIncompleteNotice(incomplete, String);
+      assert.ok(notice.includes(`A maintainer must check \`${path}\``), notice);
+      assert.match(notice, /comment `\/mindmesh accept [0-9a-f]{32}`$/);
+      assert.doesNotMatch(prompts, /content of vendor|made-up/);
     }
   });
 }
+
+test('forks / the rule judges an excluded lock file, and none of its text is shown (T17)', async () => {
+  const exclude = ({ changed, files }: typeof ELSEWHERE) => review({ changed, files: { ...files, ...NO_LOCKS } });
+  const usual = await exclude(updateTo(TARBALL.replace('1.0.0', '1.2.0')));
+  assert.deepEqual([usual.incomplete, usual.review?.otherFiles?.ofFork], [undefined, ['yarn.lock']]);
+  const foreign = await exclude(ELSEWHERE);
+  assert.equal(foreign.incomplete?.cause, 'fork-source');
+  assert.doesNotMatch(JSON.stringify([usual, foreign]), /tiny-1|downloads\.example/);
+});
+
+test('forks / a member’s masked value passes, and the result names its file', async () => {
+  const { incomplete, caveats } = await review({ changed: [KEY, edit('a.js')], pullRequest: INSIDERS['a member'] });
+  assert.deepEqual([incomplete, caveats], [undefined, ['Masked values were not read: .env']]);
+});
+
+test('forks / a member’s file without a diff is not for a maintainer to accept', async () => {
+  const { incomplete } = await review({ changed: [edit('a.js'), HUGE], pullRequest: INSIDERS['a member'] });
+  assert.deepEqual([incomplete?.cause, incomplete?.waiting], ['diff', undefined]);
+});
+
+test('forks / the code of a file changes with its content, its path and its mode (W14)', async () => {
+  const jar = { ...addBinary('a.jar'), blobId: '1'.repeat(40) };
+  const versions: ChangedFile[] = [
+    jar,
+    { ...jar, blobId: '2'.repeat(40) },
+    { ...jar, path: 'b.jar' },
+    { ...jar, mode: 'executable' },
+  ];
+  const codes = new Set<string | undefined>();
+  for (const file of versions) codes.add((await review({ changed: [file] })).incomplete?.waiting?.[0]?.code);
+  assert.equal(codes.size, versions.length);
+});
+
+test('forks / one command accepts the most files that may wait, and more need an override', async () => {
+  const hold = async (length: number) => {
+    const { incomplete } = await review({ changed: Array.from({ length }, (_, index) => addBinary(`${index}.jar`)) });
+    return formatIncompleteNotice(incomplete ?? assert.fail('complete'), String);
+  };
+  const [command] = parseCommands(/`(\/mindmesh accept .*)`/.exec(await hold(MAX_WAITING_FILES))?.[1] ?? '');
+  assert.equal(command?.name === 'accept' && command.codes.length, MAX_WAITING_FILES);
+  assert.match(await hold(MAX_WAITING_FILES + 1), /and can then override the check/);
+});
 
 test('forks / a partner, which skips files by their paths, gets such a change as incomplete', async ({ signal }) => {
   const isCut = async (content: ForgeContent) => {
@@ -139,5 +196,6 @@ test('forks / a partner, which skips files by their paths, gets such a change as
     return change !== undefined && 'files' in change && change.files.cut;
   };
   assert.equal(await isCut(WITH_GENERATED), true);
+  assert.equal(await isCut({ changed: [KEY] }), true);
   assert.equal(await isCut({ changed: [edit('README.md'), addBinary('page.png')] }), false);
 });

@@ -25,6 +25,7 @@ const CONTEXT: OverrideContext = {
   writtenAt: NOW,
   wasChecked: true,
   similarHeads: [],
+  waiting: [],
 };
 
 function decide(args: string, context: Partial<OverrideContext> = {}) {
