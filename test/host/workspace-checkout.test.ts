@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../daemon/adapters/sandbox/workspace/git-workspaces.ts';
+import { MAX_KEY_COPIES } from '../../daemon/adapters/sandbox/workspace/packages/masked-files.ts';
 import { KEY_MASK } from '../../protocols/secrets/replace-secrets.ts';
 import type { Workspace, WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
 import { Checkout } from '../support/checkout.ts';
 import { startGitServer } from '../support/git-server.ts';
-import { findKeyParts, KEY_FILES, PRINT_KEY_FILES } from '../support/key-files.ts';
+import { findKeyParts, KEY_FILES, KEYS, PRINT_KEY_FILES } from '../support/key-files.ts';
 import { LFS_ATTRIBUTES, toLfsObject, toLfsPointer } from '../support/lfs.ts';
 import { never } from './build-world.ts';
 import { needTool } from './need.ts';
@@ -118,6 +119,19 @@ test('host / checkout / a command gets no key of a submodule, of a large file, o
     assert.deepEqual([exitCode, findKeyParts(output)], [0, []], output);
     assert.equal((await sh(workspace, 'cat a.tfstate; grep PORT lib/.env')).output, `${KEY_MASK}PORT=8080\n`);
   }
+});
+
+test('host / checkout / a command gets no key from many copies that setup made, and npm accepts a masked .npmrc', async (t) => {
+  using app = new Checkout();
+  app.commit({
+    ...KEY_FILES,
+    '.npmrc': `//127.0.0.1/:_authToken=${KEYS[0]}\n`,
+    'package.json': '{"scripts":{"a":"echo ran"}}',
+  });
+  const setup = [`for n in $(seq ${MAX_KEY_COPIES + 1}); do cp .env copy-$n; done`];
+  const { output } = await sh(await open(t, app, { setup }), 'npm run --silent a; cut -c1-30 copy-*');
+  assert.match(output, /^ran\n/);
+  assert.deepEqual([findKeyParts(output), output.match(/^PORT=8080$/gm)?.length], [[], MAX_KEY_COPIES]);
 });
 
 test('host / checkout / no change of a command has a key or a mask, or replaces a key', async (t) => {

@@ -16,6 +16,7 @@ import { MAX_MARK_READS } from '../../../agents/runs/hidden-files.ts';
 import { MIN_TOKENS_FOR_TOOLS } from '../../../agents/runtime/loop/think.ts';
 import { LFS_BOUNDS } from '../../../daemon/adapters/git/origin/lfs.ts';
 import { MAX_SUBMODULES } from '../../../daemon/adapters/git/origin/submodules.ts';
+import { MAX_TEXT_FILE_BYTES } from '../../../daemon/adapters/git/reader/blobs.ts';
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../../daemon/adapters/git/workspace-bounds.ts';
 import { SERVICE_START_MS } from '../../../daemon/adapters/sandbox/workspace/jobs/pod.ts';
 import { MAX_FOLDERS } from '../../../daemon/adapters/sandbox/workspace/packages/ecosystem.ts';
@@ -75,6 +76,11 @@ export const DEVELOPER_LIMITS: Limits = {
       'Copies of key files that `setup` makes',
       count(MAX_KEY_COPIES),
       "For a model's commands, one mask replaces each of the others.",
+    ],
+    [
+      'File that is masked for a command',
+      size(MAX_TEXT_FILE_BYTES),
+      'One mask replaces a key file. A Secret is not recognised.',
     ],
     ['Git LFS content', filesAndSize(LFS_BOUNDS.objects, LFS_BOUNDS.bytes), 'The other files stay pointers.'],
     ['Installed packages', `${size(PACKAGE_ROOM_BYTES)}, or \`sandbox.disk\` if larger`, 'The installation fails.'],

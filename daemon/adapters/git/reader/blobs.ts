@@ -6,7 +6,7 @@ import type { Git } from '../git.ts';
 import { listCommitFiles, type TreeFile } from '../shallow-clone.ts';
 import type { LocalCommit } from './git-directories.ts';
 
-const MAX_FILE_BYTES = 8 * 2 ** 20;
+export const MAX_TEXT_FILE_BYTES = 8 * 2 ** 20;
 /** Limits of one call. The paths are arguments of a process. */
 const MAX_TOTAL_BYTES = 32 * 2 ** 20;
 const MAX_PATHS = 500;
@@ -28,7 +28,7 @@ export async function readTextFiles(
   let remaining = MAX_TOTAL_BYTES;
   const files = [...wanted].flatMap((path) => {
     const file = byPath.get(path);
-    if (file === undefined || file.bytes > Math.min(MAX_FILE_BYTES, remaining)) return [];
+    if (file === undefined || file.bytes > Math.min(MAX_TEXT_FILE_BYTES, remaining)) return [];
     remaining -= file.bytes;
     return [file];
   });
@@ -44,7 +44,7 @@ export async function readTextFiles(
 export function toFileTree(git: Git, files: readonly TreeFile[], prefix = ''): FileTree {
   const byPath = new Map(files.map((file) => [prefix + file.path, { ...file, path: prefix + file.path }]));
   const read = async (paths: readonly string[]) => {
-    const wanted = paths.flatMap((path) => byPath.get(path) ?? []).filter(({ bytes }) => bytes <= MAX_FILE_BYTES);
+    const wanted = paths.flatMap((path) => byPath.get(path) ?? []).filter(({ bytes }) => bytes <= MAX_TEXT_FILE_BYTES);
     const blobs = wanted.length === 0 ? [] : await readBlobs(git, wanted);
     return new Map([...blobs].map(([path, blob]) => [path, decodeText(blob)]));
   };

@@ -70,7 +70,7 @@ test('gate / the files of a workspace obey the rules, also once they are rewritt
   }));
   const readAll = (written?: ReadonlyMap<string, string | null>) =>
     Promise.all(Object.keys(FILES).map(gateFiles(files, toFileRules(PATTERNS), written)));
-  assert.deepEqual(await readAll(), [`NAME=${KEY_MASK}\n`, 'NAME=shown\n', undefined]);
+  assert.deepEqual(await readAll(), [`NAME_KEY=${KEY_MASK}\n`, 'NAME_KEY=shown\n', undefined]);
   const written = new Map(Object.entries({ '.env': 'PASSWORD=hunter2\n', 'ci/test.env': null, 'private/a.ts': 'x' }));
   assert.deepEqual(await readAll(written), [`PASSWORD=${KEY_MASK}\n`, undefined, undefined]);
 });
