@@ -28,7 +28,10 @@ const SCALAR = new RegExp(
 );
 const SHELL_SCALAR = new RegExp(String.raw`^((?:${QUOTED}|[^\s;&|])*)(.*)$`, 's');
 /** A word of an inline list or map and the sign that makes it a name, or a bracket. */
-const INLINE_WORD = new RegExp(String.raw`(${QUOTED}|[^\s,:=[\]{}]+)(\s*:(?=[\s"[{]|(?<=":))|\s*=)?|[[\]{}]`, 'g');
+const INLINE_WORD = new RegExp(
+  String.raw`(${QUOTED}|\{\{[^{}]*\}\}|[^\s,:=[\]{}]+)(\s*:(?=[\s"[{]|(?<=":))|\s*=)?|[[\]{}]`,
+  'g',
+);
 const WORD = new RegExp(String.raw`(?:${MASK}|[^\s"',;])+`, 'g');
 /** Brackets, separators, sections of an INI file, and the first and last line of a PEM block. */
 const STRUCTURE =
