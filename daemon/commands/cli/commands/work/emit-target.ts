@@ -1,4 +1,5 @@
 import { toConnectableHost } from '#lib/connectable-host.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { REAL_FILE_SYSTEM } from '../../../../node/config/files.ts';
@@ -47,12 +48,15 @@ export async function resolveWebhookTarget(args: Args, terminal: CliEnvironment)
   return { url: url ?? `${await resolveAggregatorUrl(config)}${config.ingest.github.path}`, secret: configured };
 }
 
-/** With port 0, only the running node knows where it listens. */
+/** The running node knows best where it listens: it may have been started with a flag, or with port 0. */
 async function resolveAggregatorUrl({ http, node }: Config): Promise<string> {
-  if (http.aggregator.port !== 0) return `http://${toConnectableHost(http.host)}:${http.aggregator.port}`;
+  const { port } = http.aggregator;
   const { OperatorClient } = await import('../../client/client.ts');
-  const url = (await new OperatorClient(node.socket).status()).http.aggregator;
+  // A caller who has the secret needs no access to the node's socket.
+  const status = await ignoreError(new OperatorClient(node.socket).status(), () => port !== 0);
+  const url = status?.http.aggregator;
   if (url !== undefined && URL.canParse(url)) return url.replace(/\/$/, '');
+  if (port !== 0) return `http://${toConnectableHost(http.host)}:${port}`;
   throw usageError(`the node at ${node.socket} does not accept webhooks: select another node with --url`);
 }
 

@@ -110,20 +110,23 @@ test('cli / emit / the node of this folder comes before the dev mesh, which --no
   assert.deepEqual([own.got.length, dev.got.length], [1, 1]);
 });
 
-test('cli / emit / where the configured port is 0 the running node tells its own', async (t) => {
+test('cli / emit / the port of the running node counts, whether the file has 0 or another', async (t) => {
   const { url, got } = await hook(t, 202, TAKEN);
   const { socket } = await operatorServer(t, {
     '/v1/status': (_, response) =>
       response.end(JSON.stringify({ ...STATUS, http: { aggregator: new URL(url).origin } })),
   });
   const cwd = await temporaryFolder(t);
-  await writeFile(
-    join(cwd, 'mindmesh.yaml'),
-    `node: { socket: ${socket} }\nhttp: { aggregator: { port: 0 } }\ningest: { github: { secrets: [{ env: HOOK }] } }\n`,
-  );
-  const terminal = fakeTerminal({ stdin: '{}', env: { HOOK: 's' }, cwd });
-  assert.equal(await runCli(['emit', '-e', 'push'], terminal), 0, terminal.err());
-  assert.equal(got.length, 1);
+  const other = await hook(t, 202, TAKEN);
+  for (const port of [0, new URL(other.url).port]) {
+    await writeFile(
+      join(cwd, 'mindmesh.yaml'),
+      `node: { socket: ${socket} }\nhttp: { aggregator: { port: ${port} } }\ningest: { github: { secrets: [{ env: HOOK }] } }\n`,
+    );
+    const terminal = fakeTerminal({ stdin: '{}', env: { HOOK: 's' }, cwd });
+    assert.equal(await runCli(['emit', '-e', 'push'], terminal), 0, terminal.err());
+  }
+  assert.deepEqual([got.length, other.got.length], [2, 0]);
 });
 
 test('cli / emit / without a dev mesh it goes to the aggregator of the configuration', async (t) => {
