@@ -1,7 +1,7 @@
 /** Sanitizes a model's text for commit messages, titles and descriptions (T7). Every visible character stays. */
 
 import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
-import { findCodeBlocks, findCodeSpans, splitLines } from '#roles/text/markdown/code.ts';
+import { findCodeBlocks, splitLines } from '#roles/text/markdown/code.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { defuse, restorePackageNames, ZERO_WIDTH_SPACE } from './active-syntax.ts';
@@ -17,25 +17,15 @@ export function cleanLine(text: string, redact: Redact): string {
   return cleanText(text, redact).replaceAll(/\s+/g, ' ');
 }
 
-/** Defuses a clean commit message or title for a repository. Truncate it first: half a code span is prose. */
+/** Defuses a clean commit message or title for a repository. Backticks do not make code there. Truncate it first. */
 export function defusePlain(text: string, repository: string): string {
   const lines = splitLines(text);
   const blocks = findCodeBlocks(lines);
   const isCode = (line: number) => blocks.some(({ from, to }) => from <= line && line < to);
-  const defused = lines.map((line, at) => (isCode(at) ? line : defuseLine(line))).join('\n');
+  const defused = lines.map((line, at) => (isCode(at) ? line : defuse(line, 'plain'))).join('\n');
   const restored = restorePackageNames(defused, parseRepositoryName(repository).owner);
   // `withTrailer` would delete an HTML comment, and join the text around it.
   return defuse(restored, 'commit').replaceAll('<!--', `<${ZERO_WIDTH_SPACE}!--`);
-}
-
-function defuseLine(line: string): string {
-  let result = '';
-  let at = 0;
-  for (const { from, to } of findCodeSpans(line)) {
-    result += defuse(line.slice(at, from), 'plain') + line.slice(from, to);
-    at = to;
-  }
-  return result + defuse(line.slice(at), 'plain');
 }
 
 /** Renders text for the description of a pull request, which becomes a commit message when that is squashed. */

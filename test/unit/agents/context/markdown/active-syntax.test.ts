@@ -107,3 +107,7 @@ for (const [title, html = title] of [
   test(`defusing / a title stays within its bold line: ${title}`, () =>
     assert.equal(MARKDOWN.renderInline(`**High: ${renderInline(title, String)}**`), `<strong>High: ${html}</strong>`));
 }
+
+test('defusing / backticks in a commit message do not keep a mention active (T7)', () => {
+  assert.equal(defusePlain('Thank `@bob` for `@types/node`', REPOSITORY), 'Thank `@\u200bbob` for `@types/node`');
+});
