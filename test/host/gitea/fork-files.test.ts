@@ -96,7 +96,7 @@ async function startTeam(t: TestContext) {
       push: async (more: Files) => {
         head = await commit(by, api, more, { branch });
       },
-      comment: (author: GiteaAccount, body: string) => author.request(`POST ${comments}`, { body }),
+      comment: (author: GiteaAccount, body: string) => author.request<{ id: number }>(`POST ${comments}`, { body }),
       awaitCheck: (pattern: RegExp) => awaitMatch(readCheck, pattern),
       awaitPosted: (pattern: RegExp) => awaitMatch(readPosted, pattern),
       explain: () => node.text('explain', `127.0.0.1/alice/app#${number}`),
@@ -142,12 +142,19 @@ test('gitea / unread files', { timeout: 900_000 }, async (t) => {
     assert.ok((await pull.explain()).includes(line));
 
     await pull.comment(eve, line);
-    await pull.comment(alice, '/mindmesh why');
+    const { id } = await pull.comment(alice, '/mindmesh why');
     await pull.awaitPosted(/Partly reviewed: a maintainer must accept/);
+    // Gitea's times have whole seconds, so an edit in the first second leaves no trace.
+    await waitFor('an edit', async () => {
+      const edit = { body: `${line}\n\n${Date.now()}` };
+      const times = await alice.request<Record<string, string>>(`PATCH ${API}/issues/comments/${id}`, edit);
+      return times.updated_at !== times.created_at;
+    });
     const held = await pull.review('--fail-on', 'high');
     assert.equal(held.code, 6);
     assert.ok(held.out.includes(line), held.out);
     assert.match(held.out, /Ignored \/mindmesh accept of eve/);
+    assert.match(held.out, /Ignored \/mindmesh accept of alice, because its comment was edited/);
 
     await pull.comment(alice, line);
     await pull.awaitCheck(/^success Reviewed: no open findings; 3 of 3 files accepted by a maintainer$/);
