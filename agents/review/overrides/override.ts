@@ -9,7 +9,7 @@ import { type CommandOf, listEventCommands } from '#roles/policy/commands.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
 
-export type OverrideCommand = CommandOf<'override'>;
+type OverrideCommand = CommandOf<'override'>;
 type DecidingCommand = CommandOf<'override' | 'accept'>;
 
 /** What the mesh's own records add to the facts of the forge. */

@@ -24,7 +24,7 @@ export interface FindingOverride extends Override {
   readonly remark: string;
 }
 
-export interface FilesOverride extends Override {
+interface FilesOverride extends Override {
   /** Those of the accepted files. */
   readonly codes: readonly string[];
 }
