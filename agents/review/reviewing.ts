@@ -18,8 +18,9 @@ import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { fenceUntrusted } from '../context/prompts/fence.ts';
 import { isAnsweringComment, isReviewTask } from '../context/prompts/reply.ts';
 import { pinToHead, readSharedPull, type StepContext } from '../context/task/step-context.ts';
-import { toIssueRef } from '../context/task/tool-context.ts';
+import { type ToolContext, toIssueRef } from '../context/task/tool-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
+import { fetchChange } from '../repository/diff/changed-files.ts';
 import { hasNewlyNamedFiles } from '../repository/diff/other-files.ts';
 import { listUnreadFiles } from '../repository/diff/pages.ts';
 import { digestPaths } from '../repository/diff/review-scope.ts';
@@ -236,6 +237,8 @@ async function withEarlierRemarks(
     return { base: base?.sha ?? '', head };
   };
   const earlier = scope === undefined ? known : await trackFileChanges(known, scope, commitsAt, toolContext);
+  if (session.paths !== undefined && (await isAllExcluded(toolContext)))
+    return { reviewing: { ...session, earlier, news: '' }, skip: 'No model may read the changed files.' };
   const isUnchanged = scope?.since !== undefined && listUnreadFiles(scope.files, {}).length === 0;
   if (!isUnchanged) {
     const own = scope?.since === undefined ? [] : reviews.filter((each) => each.general === general.name);
@@ -248,8 +251,14 @@ async function withEarlierRemarks(
   }
   return {
     reviewing: { ...session, earlier, news: '' },
-    skip: 'The new commits do not change the diff of this pull request.',
+    skip: 'The new commits change nothing that the reviewers read.',
   };
+}
+
+async function isAllExcluded(toolContext: ToolContext): Promise<boolean> {
+  const { forge, signal } = toolContext;
+  const change = forge && (await unlessRefused(fetchChange(toolContext, forge), signal));
+  return change?.cut === false && change.all.length > 0 && change.reviewed.length === 0;
 }
 
 /** `advice` and `summary` are those of the last review, if this one reads only what has changed since. */

@@ -80,7 +80,7 @@ async function prepare(
   }
   const transcript = start?.reviewing === undefined ? before : { ...before, reviewing: start.reviewing };
   const step = await pinToPull(initial, transcript.reviewing);
-  // A model has read the same lines at an earlier commit.
+  // A model has read the same lines at an earlier commit, or may read none.
   if (start?.skip !== undefined) {
     const unchanged = await markUnjudgedFiles({ ...createNoteAnalysis(start.skip), read: 'model' }, step);
     return completeWithAnswer(transcript, unchanged, step);

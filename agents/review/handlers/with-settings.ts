@@ -65,7 +65,9 @@ async function findExclusion(reviews: ReviewSettings, step: StepContext): Promis
   const { toolContext } = pinToHead(step, head && { head: head.sha, base });
   const changed = await unlessRefused(fetchChangedFiles(toolContext, forge), signal);
   if (changed === undefined || changed.items.length > 0 || changed.cut) return undefined;
-  if ((await unlessRefused(listUnjudgedFiles(toolContext, forge), signal))?.unjudged.length !== 0) return undefined;
+  // The review names the files of a fork that wait for a maintainer, or that a rule has passed.
+  const others = await unlessRefused(listUnjudgedFiles(toolContext, forge), signal);
+  if (others === undefined || others.unjudged.length + others.passed.length > 0) return undefined;
   return { setting: 'reviews.paths', because: 'it excludes every changed file' };
 }
 

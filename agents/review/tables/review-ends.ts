@@ -53,7 +53,7 @@ export function deriveReader({ read, degraded, passed, review, ...by }: Result):
   if (read !== undefined) return read;
   if (getAnswerer(by).decidesCheck) return 'model';
   if (degraded !== undefined) return 'rules';
-  // What is left are new commits that do not change the diff that a model has read.
+  // What is left are changes with nothing new that a model may read.
   return passed === undefined && review !== undefined ? 'model' : 'nothing';
 }
 

@@ -134,6 +134,17 @@ test('gitea / unread files', { timeout: 900_000 }, async (t) => {
     await pull.awaitPosted(/`package-lock\.json` \(unexpected package source\)/);
   });
 
+  await t.test('a fork that changes only excluded files costs no model call, and the check says why', async () => {
+    const calls = prompts.length;
+    const pull = await open(eve, 'only-lock', withAlias('registry.npmjs.org'));
+    await pull.awaitCheck(/^success Passed by fixed rules: no file needs a model$/);
+    await pull.push({ 'only.snap': 'excluded text\n' });
+    await pull.comment(alice, await pull.awaitPosted(ACCEPT));
+    await pull.awaitCheck(/^success Passed without a model: 1 of 2 files passed by fixed rules; 1 of 2 files accepted/);
+    assert.equal((await pull.review('--fail-on', 'high')).code, 0);
+    assert.equal(prompts.length, calls);
+  });
+
   await t.test('a fork’s unread file is accepted by a maintainer, until it changes (W14)', async () => {
     const pull = await open(eve, 'fixtures', { ...NEW_KEY, 'a.snap': 'excluded text\n', 'a.pdf': '%PDF\0one' });
     await pull.awaitCheck(/^error Partly reviewed: a maintainer must accept \.env, a\.pdf, a\.snap · see the summary$/);

@@ -122,7 +122,7 @@ test('review / reviewing / an unchanged lock file is read once after it has been
     compare: () => compared({ hasDiverged: true }),
     first: { note: { named: digestPaths(['yarn.lock']) } },
   });
-  assert.match(again.skip ?? '', /do not change the diff/);
+  assert.match(again.skip ?? '', /change nothing that the reviewers read/);
 });
 
 const WHOLE: readonly { id: string; given: Given }[] = [
@@ -171,7 +171,7 @@ test('review / reviewing / without new changes there is no request to a model', 
   const files = { items: [{ ...NEW_FILE, path: 'other.ts' }], cut: false };
   assert.match((await begin({ head: FIRST })).skip ?? '', /commit is already reviewed/);
   const merged = await begin({ compare: () => compared({ files }), files: () => [OLD_FILE] });
-  assert.match(merged.skip ?? '', /do not change the diff/);
+  assert.match(merged.skip ?? '', /change nothing that the reviewers read/);
   assert.equal(merged.reviewing?.head, SECOND, 'it counts as looked at');
 });
 
