@@ -1,17 +1,22 @@
 import { ABOUT_PASSWORD, VARIANT } from '#protocols/secrets/named-forms.ts';
 import { maskSecrets } from './redact.ts';
 
-/** Nothing, a switch, the start of a value of several lines, or a reference to a value that is kept elsewhere. */
-const NO_VALUE =
-  /^(?:|true|false|null|[|>][+-]?|<<-?["']?\w+["']?|\$\{\w+\}|\$\(?[A-Z_][A-Z\d_]*\)?|\$?\{\{.*\}\}|<%=.*%>)$/;
+/** Nothing, the start of a value of several lines, or a reference to a value that is kept elsewhere. */
+const NO_VALUE = /^(?:|[|>][+-]?|<<-?["']?\w+["']?|\$\{\w+\}|\$\(?[A-Z_][A-Z\d_]*\)?|\$?\{\{.*\}\}|<%=.*%>)$/;
+/** Such a value decides who has access, as in `password_authentication = "yes"`, so a review must see it. */
+const SWITCH = /^(?:true|false|null|yes|no|on|off|enabled|disabled|none|all|allow|deny|public|private|\*)$/i;
+/** The tag or digest of an image is often a hash. */
+const IMAGE =
+  /^(?:[a-z\d.-]{1,100}(?::\d+)?\/){1,5}[a-z\d._-]{1,100}(?::[\w.-]{1,128}|(?::[\w.-]{1,128})?@sha256:[\da-f]{64})$/;
 const FILE_PATH = /^(?:\.{0,2}|~|\$\{?\w+\}?)\/\S+$/;
 /** A host, an IPv6 address or range, and the id of a resource of AWS. Their parts look random, but are public. */
 const ADDRESS =
   /^(?:(?:[a-z\d-]{1,63}\.){2,10}[a-z]{2,12}(?::\d+)?|(?=.*::|(?:\w+:){7}\w+(?:\/|$))(?:[\da-f]{0,4}:){2,7}[\da-f]{0,4}(?:\/\d+)?|[a-z]{1,12}-[\da-f]{8}(?:[\da-f]{9})?)$/;
 /** A UUID, a licence key or an app password, whose groups are too short to look random. */
 const GROUPED = /[\da-f]{4}(?:-[\da-f]{4}){3}|^(?:[a-z]{4} ){3}[a-z]{4}$|^[A-Z\d]{4,6}(?:-[A-Z\d]{4,6}){3,}$/;
-/** A number, a short name such as `t3`, `k8s` and `v1beta1`, or a word with a number. */
-const ONE_CASE = /^(?:\d{1,15}|(?=.{1,8}$)\d*[a-z]*\d*[a-z]*\d*|(?=.{1,17}$)[a-z]{1,15}\d{0,8}|\d{1,4}[a-z]{1,12})$/;
+/** A number, a short name such as `t3`, `k8s` and `v1beta1`, a short commit hash, or a word with a number. */
+const ONE_CASE =
+  /^(?:[\da-f]{7,8}|\d{1,15}|(?=.{1,8}$)\d*[a-z]*\d*[a-z]*\d*|(?=.{1,17}$)[a-z]{1,15}\d{0,8}|\d{1,4}[a-z]{1,12})$/;
 /** `myApp`, `AWSLambdaRole`, `PostgreSQL` or `DSv2`. */
 const CAMEL_CASE =
   /^(?:(?:[a-z]{2,}|[A-Z]{0,3})(?:[A-Z][a-z]{2,}|By|If|Of|To|Id|S3)*(?:(?<=[a-z]{3})[A-Z]{2,3})?\d{0,2}|\w{1,5})$/;
@@ -25,10 +30,10 @@ const PASSWORD_SIGN = /[!^%+*][A-Za-z\d]|[A-Za-z\d][!^%]/;
  * place of the value says that it is secret.
  */
 export function mayBeKey(value: string, isNamedSecret: boolean): boolean {
-  if (NO_VALUE.test(value)) return false;
+  if (NO_VALUE.test(value) || SWITCH.test(value)) return false;
   if (isNamedSecret && !FILE_PATH.test(value)) return true;
   if (maskSecrets(value) !== value || GROUPED.test(value)) return true;
-  return !ADDRESS.test(value) && value.split(/\s+/).some(looksRandom);
+  return !ADDRESS.test(value) && !IMAGE.test(value) && value.split(/\s+/).some(looksRandom);
 }
 
 function looksRandom(text: string): boolean {

@@ -56,6 +56,8 @@ vpc = "vpc-0a1b2c3d4e5f67890"\nsize = "m6g.2xlarge"\nusers = [{ name = "ada", pa
   'credentials.json': '{"id":"abc","tokens":{"on":true,"list":["«x»"]},"region":"eu"}\n',
   'config/secrets.yml': 'secret_key_base: <%= ENV["SECRET_KEY_BASE"] %>\nssh_public_key: ada.pub\n',
   'chart/templates/kept.yaml': 'kind: Secret\ndata: { values: {{ toJson .Values.kept | b64enc }} }\n',
+  'stage.tfvars': `password_authentication = "yes"\nsecret_readers = ["*"]\ntag = "3f9c2ab"
+image = "ghcr.io/acme/shop:9f8e7d6c5b4a39281706f5e4d3c2b1a09f8e7d6c"\n`,
   'kubeconfig.yaml': 'apiVersion: v1\nkind: Config\ntoken: «abc»\n',
   'k8s/secret-reader.yaml': 'kind: ClusterRoleBinding\nroleRef:\n  name: cluster-admin\n  key: x7Kq2mPz9Lw4\n',
   'k8s/app.yaml': `kind: ConfigMap\ndata:\n  mode: fast\n---\ndata:\n  a: «YWJj»\n\n  b: «ZGVm»\nkind: Secret\nmetadata:\n  name: db\n---
