@@ -81,13 +81,15 @@ test('http / operator socket / the tail brings events as they come, only those t
   await waitFor('the reader to be forgotten', () => operator.followers() === 0);
 });
 
-test('http / operator socket / the tail tells no secret that a subject holds', async (t) => {
+test('http / operator socket / the tail masks a secret in a text, and keeps an id that looks like one', async (t) => {
   const { client, operator } = await serveOperator(t);
   const following = client.tail({}, AbortSignal.timeout(30_000))[Symbol.asyncIterator]();
   const next = following.next();
   await waitFor('a reader', () => operator.followers() === 1);
-  operator.tell({ ...line('github:a'), subject: `refs/heads/ghp_${drawn('tail', 36)}` });
-  assert.equal((await next).value?.subject, 'refs/heads/[a GitHub token]');
+  const token = `ghp_${drawn('tail', 36)}`;
+  operator.tell({ ...line('github:a'), subject: `refs/heads/${token}`, actor: token });
+  const { subject, actor } = (await next).value ?? {};
+  assert.deepEqual([subject, actor], [`refs/heads/${token}`, '[a GitHub token]']);
   await following.return?.(undefined);
 });
 
