@@ -122,7 +122,7 @@ test('host / developer / tests read a tracked .env and a PEM key, and the model 
     planning({ wants: ['.env'] }),
     calling(
       running(PRINT_KEY_FILES),
-      running('cat .env; node pem.test.js > /dev/null'),
+      running('cat .env; node pem.test.js 2>&1 | tail -3'),
       running('cp .env notes.txt'),
       ['write_file', { path: 'config.js', code: `export const key = '${KEY_MASK}';\n` }],
       ['read_file', { path: '.env' }],
@@ -132,7 +132,7 @@ test('host / developer / tests read a tracked .env and a PEM key, and the model 
   );
   assert.deepEqual(findKeyParts(sent, [...KEYS, pem.split('\n')[1] ?? '']), []);
   assert.ok(results[1]?.includes(`PORT=8080\nMAILGUN_KEY=${KEY_MASK}\n`), String(results[1]));
-  assert.match(results[1] ?? '', /The tests that run after your answer get the real values/);
+  assert.match(results[1] ?? '', /The tests that run after your answer get the real files/);
   assert.match(results[2] ?? '', /not kept: notes\.txt: it has gained a mask/);
   assert.match(results[3] ?? '', /masks a secret that you cannot see/);
   assert.equal(changed, 'A\tmean.js');

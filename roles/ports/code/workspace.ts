@@ -173,6 +173,8 @@ export interface SandboxResult {
   readonly notes?: readonly string[];
   /** Paths of the excluded files that the command did not see. */
   readonly hidden?: readonly string[];
+  /** Set if the command got masked copies of key files. */
+  readonly hasMaskedFiles?: true;
   /** Why the command could not be run, such as an image that cannot be pulled. Says nothing about the code. */
   readonly unavailable?: string;
 }

@@ -16,6 +16,9 @@ const NOT_RUN = 'The command could not be run. That says nothing about the code:
 
 export type CommandContext = Omit<WorkContext, 'hasSeen' | 'noteWritten' | 'withDoubts'>;
 
+const MASKED_FILES =
+  'Your commands see key files with masks in place of keys, so a test that needs a key fails here. The tests that run after your answer get the real files.';
+
 const CommandSchema = z.strictObject({
   command: z
     .string()
@@ -73,7 +76,9 @@ async function runCommand(
   const hidden = result.hidden === undefined ? [] : [explainHiddenFiles(result.hidden, result.output)];
   const notes = result.exitCode === 0 ? [] : [...(result.notes ?? []), ...hidden];
   const output = stripTerminalCodes([result.output, ...notes].join('\n'));
-  return { text: formatTextResult('OUTPUT', output, redact, [describeEnd(result)], MAX_OUTPUT_CHARS), result };
+  // A pipe hides the exit code of a test, so the masks are always mentioned.
+  const remarks = [describeEnd(result), ...(result.hasMaskedFiles ? [MASKED_FILES] : [])];
+  return { text: formatTextResult('OUTPUT', output, redact, remarks, MAX_OUTPUT_CHARS), result };
 }
 
 function describeEnd({ exitCode, timedOut, over }: SandboxResult): string {

@@ -13,8 +13,6 @@ interface CommandStart {
   readonly mask: Redact;
 }
 
-const MASKED_NOTE =
-  'This command saw key files and Secrets with masks in place of their values. The tests that run after your answer get the real values.';
 /** A formatter may wrap a mask or take its brackets for a list, and a generator may encode it. */
 const MASK_TRACE = new RegExp(
   listEncodings(KEY_MASK.slice(1, -1))
@@ -24,13 +22,13 @@ const MASK_TRACE = new RegExp(
 
 /** Keeps keys out of everything that a command returns, and masks out of its files. */
 export async function maskResult(result: SandboxResult, start: CommandStart): Promise<SandboxResult> {
-  const { output, reports, installProblem, notes, changes, exitCode } = result;
+  const { output, reports, installProblem, notes, changes } = result;
   const { mask } = start;
-  const allNotes = start.masked.size > 0 && exitCode !== 0 ? [...(notes ?? []), MASKED_NOTE] : notes;
   const masked = {
+    hasMaskedFiles: start.masked.size > 0 || undefined,
     reports: reports && mask(reports),
     installProblem: installProblem && mask(installProblem),
-    notes: allNotes?.map((note) => mask(note)),
+    notes: notes?.map((note) => mask(note)),
     changes: changes && (await dropKeysAndMasks(changes, start)),
   };
   return { ...result, output: mask(output), ...omitUndefined(masked) };
