@@ -34,7 +34,8 @@ async function folder(t: TestContext): Promise<string> {
 
 async function served(t: TestContext, authenticate?: Authenticate) {
   const runtime = manualRuntime();
-  const { tokens, signIns } = await openSignIns(await folder(t), runtime);
+  const dir = await folder(t);
+  const { tokens, signIns } = await openSignIns(dir, runtime);
   const resolveToken = createTokenResolver({ token: new Secret(TOKEN, 'test'), tokens });
   const signIn = {
     cookie: COOKIE,
@@ -62,7 +63,7 @@ async function served(t: TestContext, authenticate?: Authenticate) {
     const { answer } = await call('POST', '/v1/session/link', { headers, body: {} });
     return String(answer.url).split('code=')[1];
   };
-  return { url, server, lines, call, link, tokens, runtime };
+  return { url, server, lines, call, link, tokens, runtime, dir };
 }
 
 test('http / sign in / a link gives a browser a token of its own, once and for a short time', async (t) => {
@@ -81,6 +82,31 @@ test('http / sign in / a link gives a browser a token of its own, once and for a
   const late = await link();
   await runtime.advance(5 * 60_000);
   assert.equal((await call('POST', '/v1/session', { body: { code: late } })).status, 401);
+});
+
+test('http / sign in / signing in or out ends the earlier sign-in, also one with the first token', async (t) => {
+  const { call, link } = await served(t);
+  const signIn = async (body: object, headers = {}) => ({
+    cookie: (await call('POST', '/v1/session', { body, headers })).cookie.split(';')[0],
+  });
+  const status = async (headers: object) => (await call('GET', '/v1/session', { headers })).status;
+  const first = await signIn({ code: await link() });
+  await signIn({ code: 'mistyped' }, first);
+  assert.equal(await status(first), 200);
+  const second = await signIn({ token: TOKEN }, first);
+  assert.deepEqual([await status(first), await status(second)], [401, 200]);
+  await call('DELETE', '/v1/session', { headers: second });
+  assert.deepEqual([await status(second), await status(BEARER)], [401, 200]);
+});
+
+test('http / sign in / the first token works while no sign-in can be stored', async (t) => {
+  const { call, link, dir } = await served(t);
+  const earlier = (await call('POST', '/v1/session', { body: { code: await link() } })).cookie.split(';')[0];
+  await rm(dir, { recursive: true });
+  await writeFile(dir, '');
+  const { cookie } = await call('POST', '/v1/session', { body: { token: TOKEN }, headers: { cookie: earlier } });
+  assert.equal((await call('GET', '/v1/session', { headers: { cookie: cookie.split(';')[0] } })).status, 200);
+  assert.equal((await call('GET', '/v1/session', { headers: { cookie: earlier } })).status, 401);
 });
 
 test('http / sign in / a page of another site acts in nobody’s name', async (t) => {

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { ignoreError } from '#lib/ignore-error.ts';
 import {
   LinkRequestSchema,
   LinkSchema,
@@ -7,7 +8,7 @@ import {
   SIGN_IN_PATHS,
   SignInRequestSchema,
 } from '#protocols/api/sign-in.ts';
-import { MeshError } from '#protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { Routes } from '../app.ts';
 import type { AcceptedTokens } from '../auth/accepted-tokens.ts';
 import { FIRST_TOKEN_CALLER } from '../auth/auth.ts';
@@ -33,10 +34,12 @@ export interface SignInApi {
 export function signInRoutes({ cookie, signIns, tokens, resolveToken, page }: SignInApi): Routes {
   const obtainToken = async (body: { token: string } | { code: string }): Promise<string | undefined> => {
     if ('code' in body) return signIns.redeem('link', body.code);
-    // The first token is not exchanged: it works on a full disk, and replacing its file ends its sign-ins.
     const caller = resolveToken(body.token);
     if (caller !== undefined) requireAccessRole(caller);
-    return caller === FIRST_TOKEN_CALLER || caller?.isBrowser ? body.token : signIns.redeem('token', body.token);
+    if (caller !== FIRST_TOKEN_CALLER) return caller?.isBrowser ? body.token : signIns.redeem('token', body.token);
+    // The first token is for emergencies, so it also works while no sign-in can be stored.
+    const { code } = signIns.createCode({ name: caller.name, role: 'admin' });
+    return (await ignoreError(signIns.redeem('link', code), isUnstored)) ?? body.token;
   };
   return (app) => {
     const session = { response: { 200: SessionSchema } };
@@ -62,6 +65,9 @@ export function signInRoutes({ cookie, signIns, tokens, resolveToken, page }: Si
         if (token === undefined || caller === undefined) {
           throw new MeshError('sign-in-refused', { what: 'token' in body ? 'token' : 'link' });
         }
+        // The browser forgets its earlier token, so nobody could sign that out later.
+        const earlier = readCookie(raw, cookie);
+        if (earlier !== undefined && earlier !== token) await ignoreError(tokens.signOut(earlier), isUnstored);
         const seconds = BROWSER_TOKEN_TTL_MS / 1_000;
         reply.header(
           'set-cookie',
@@ -110,6 +116,11 @@ function assertMayCreateLink({ isBrowser, isByAddress, proof }: Caller): void {
   const who = isBrowser ? 'a signed-in browser' : proof;
   const fix = 'Open the dashboard without a link. For a link, run `mindmesh ui` on the node, or with a named token.';
   throw new MeshError('not-allowed', { who, action: 'create a sign-in link' }, { fix });
+}
+
+/** Whether the disk or the list of sign-ins is full. A revocation takes effect all the same. */
+function isUnstored(error: unknown): boolean {
+  return hasCode(error, 'file-unusable') || hasCode(error, 'overloaded');
 }
 
 /** Also true behind a TLS-terminating proxy, with or without X-Forwarded-Proto. */
