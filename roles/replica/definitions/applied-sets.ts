@@ -286,7 +286,9 @@ export class AppliedSets implements AppliedDefinitions {
     const [winner] = this.#ranked;
     const unparsed = winner && this.#findParseRefusal(winner);
     const refused = [...this.#refused.values()]
-      .filter(({ set, refusal }) => refusal.reason !== 'forged' && (!running || compareSets(set, running) < 0))
+      .filter(({ set, refusal }) =>
+        refusal.reason === 'forged' ? this.#mayBeOfEarlierOrg(set, running) : !running || compareSets(set, running) < 0,
+      )
       .sort((a, b) => compareSets(a.set, b.set));
     const newestOfWriters = [...Map.groupBy(refused, ({ set }) => set.writer).values()]
       .flatMap((sets) => sets.slice(0, 1))
@@ -298,6 +300,11 @@ export class AppliedSets implements AppliedDefinitions {
       from: this.#report.from,
       ...omitUndefined({ running: running && toReported(running), skipped: skipped.length > 0 ? skipped : undefined }),
     };
+  }
+
+  /** A signature covers the name of the org. Versions start again under a new name, so only the time shows what is newer. */
+  #mayBeOfEarlierOrg(set: SetHeader, running: SetHeader | undefined): boolean {
+    return running === undefined || (running.at < set.at && set.at <= this.#parts.runtime.wall());
   }
 
   #findParseRefusal(set: SetHeader): SetRefusal | undefined {

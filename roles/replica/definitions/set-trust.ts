@@ -25,7 +25,7 @@ export function findSetRefusal(set: SetHeader, options: SetTrustOptions, parts: 
   return {
     reason: 'forged',
     problem: 'the set is not signed by the node that it names, or was applied in another org',
-    fix: 'Find out which node recorded it, and revoke that node.',
+    fix: 'If you have changed node.org, run `mindmesh apply DIR` again. Otherwise find out which node recorded it, and revoke that node.',
   };
 }
 

@@ -66,6 +66,15 @@ describe('applied sets / who may write them', () => {
     });
   }
 
+  test('a set from before the org got its name is reported until the next one is applied', async () => {
+    const nodes = await bootNodes('ops');
+    await nodes.record('ops', signSet('ops', { version: 5, at: nodes.sim.node('ops').runtime.wall() }, 'local'));
+    const [skipped] = nodes.of('ops').report().skipped ?? [];
+    assert.match(skipped?.fix ?? '', /changed node\.org, run `mindmesh apply DIR` again/);
+    await nodes.apply('ops', 'Check the rounding.');
+    assert.equal(nodes.of('ops').report().skipped, undefined);
+  });
+
   test('a listed node counts without the role, and only on nodes that list it', async () => {
     const nodes = await bootNodes('worker');
     await nodes.boot('laptop', { from: [peerNamed('laptop')] });
