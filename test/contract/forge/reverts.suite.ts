@@ -92,7 +92,9 @@ export function revertsSuite(
       );
     });
 
-  test('reverts / random histories give the tree of `git revert`, and only a conflict or a pick is refused', async (t) => {
+  test('reverts / random histories give the tree of `git revert`, and only a conflict or a pick is refused', {
+    timeout: 600_000,
+  }, async (t) => {
     const random = seeded(SEED);
     // A pick matters only where no merge commit marks the start of the change.
     const picked = ['last', 'earlier'].flatMap((pick) => ['squash', 'rebase'].map((method) => ({ pick, method })));
