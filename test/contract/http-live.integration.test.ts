@@ -42,10 +42,10 @@ test('http / live / a WebSocket brings what was asked for, without secrets, unti
   socket.on('message', (data) => heard.push(JSON.parse(String(data))));
   await waitFor('a reader', () => operator.followers() === 1);
   operator.tell(line('github:a'));
-  operator.tell({ ...line('github:b', 'issue_opened'), subject: `ghp_${drawn('live', 36)}` });
+  operator.tell({ ...line('github:b', 'issue_opened'), actor: `ghp_${drawn('live', 36)}` });
   await waitFor('a message', () => heard.length > 0);
   assert.deepEqual(heard, [
-    { id: 'boot.2', type: 'event', event: { ...line('github:b', 'issue_opened'), subject: '[a GitHub token]' } },
+    { id: 'boot.2', type: 'event', event: { ...line('github:b', 'issue_opened'), actor: '[a GitHub token]' } },
   ]);
   const closed = once(socket, 'close');
   await server.stop();
@@ -115,7 +115,7 @@ test('http / live / a reader that missed too much at once is let go like one tha
 test('http / live / both kinds of stream mask a secret that only this node knows', async (t) => {
   const secret = 'correct-horse-battery-staple';
   const follow: LiveApi['follow'] = (_after, listener) => {
-    listener({ id: 'boot.1', type: 'event', event: { ...line('github:a'), subject: `acme/${secret}` } });
+    listener({ id: 'boot.1', type: 'event', event: { ...line('github:a'), actor: `acme/${secret}` } });
     return () => undefined;
   };
   const { url } = await serveRoutes(t, { routes: [liveRoutes({ follow })], redact: createRedactor([secret]) });
