@@ -35,7 +35,8 @@ export function useRepositories(getSandboxes: () => Sandboxes) {
   before(async () => {
     makeBareRepository(dir, 'acme/app', FILES);
     makeBareRepository(dir, 'acme/plain', { 'a.js': '' });
-    makeBareRepository(dir, 'acme/keys', KEY_FILES);
+    // A file of JavaScript selects the image that the cluster has.
+    makeBareRepository(dir, 'acme/keys', { ...KEY_FILES, 'a.js': '' });
     servers.git = await startGitServer(dir);
     for (const name of ['npm', 'other'] as const) {
       const registry = await startRegistry(join(dir, name), join(dir, 'marker'));
@@ -139,7 +140,7 @@ export function sandboxContract(name: string, getSandboxes: () => Sandboxes): vo
       test(`gives tests the real key files, and other commands no part of a key, ${when} (T17)`, async () => {
         const workspace = await open({ repository: 'acme/keys', setup });
         const real = await sh(workspace, PRINT_KEY_FILES, { needsKeys: true });
-        assert.deepEqual(findKeyParts(real.output), KEYS);
+        assert.deepEqual(findKeyParts(real.output), KEYS, JSON.stringify(real));
         const { output, exitCode } = await sh(workspace, PRINT_KEY_FILES);
         assert.deepEqual([exitCode, findKeyParts(output)], [0, []], output);
         const shown = await sh(workspace, 'git status --short -uno; git fsck; git show HEAD:.env');
