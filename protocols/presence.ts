@@ -19,6 +19,8 @@ const OfferedGeneralSchema = z.object({
   reviews: z.literal(true).optional(),
   /** Set for a custom general whose name has the form of a partner's general, or is reserved (W7). */
   own: z.literal(true).optional(),
+  /** Set for a partner's general whose findings are always published. For orchestrators without `orgs.yaml`. */
+  published: z.literal(true).optional(),
   /** Set if a custom manifest grants tools that see a cluster (W13). */
   usesTools: z.literal(true).optional(),
   /** The service that answers for it, so that it needs no model. */

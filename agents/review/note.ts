@@ -117,7 +117,8 @@ function withSettled({ answer, degraded, incomplete, ...by }: Analysis, earlier:
 export function withOpenFindings(analysis: Analysis, { earlier }: ReviewSession): CumulativeAnalysis {
   const { answer } = analysis;
   const { settled = [] } = withSettled(analysis, earlier);
-  const stillOpen = earlier.filter((each) => isOwnOpen(each) && !settled.includes(each.id));
+  // A partner's findings appear only in the summary.
+  const stillOpen = earlier.filter((each) => isOwnOpen(each) && !each.isAdopted && !settled.includes(each.id));
   const isNew = ({ title }: EarlierRemark) => !answer.findings.some((finding) => finding.title === title);
   const findings = [...answer.findings, ...stillOpen.filter(isNew).map(toFinding)];
   const isBlocked = hasBlockingFinding(analysis) || stillOpen.some((each) => each.isGrave);

@@ -32,6 +32,7 @@ import { listUnmetRequests } from './publishing/awaited-specialists.ts';
 import { isFullyRead } from './publishing/gaps.ts';
 import { readPublished } from './publishing/published.ts';
 import { loadPullRecords, type PullRecords } from './pull-records.ts';
+import { listAdoptedGenerals } from './remarks/adopted-remarks.ts';
 import { listCurrentAdvice } from './remarks/advice.ts';
 import { type EarlierRemark, EarlierRemarkSchema, isOwnOpen, toEarlierRemarks } from './remarks/earlier-remarks.ts';
 import { trackFileChanges } from './remarks/follow-file.ts';
@@ -229,7 +230,8 @@ async function withEarlierRemarks(
   // A remark that has expired and was never posted can only be found again.
   const isLost = carried.some((id) => !remarks.some((remark) => hasId(remark, id)));
   const session = isLost ? { ...planned, since: undefined } : planned;
-  const known = toEarlierRemarks(remarks, published.threads, general.name);
+  const adopted = await listAdoptedGenerals(general.name, remarks, event.id, parts);
+  const known = toEarlierRemarks(remarks, published.threads, general.name, adopted);
   const scope =
     session.since !== undefined || known.length > 0 ? await loadReviewScope(toolContext, session.since) : undefined;
   const commitsAt = (head: string) => {

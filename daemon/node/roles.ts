@@ -262,8 +262,8 @@ function composeOrchestrator(
       runtime,
       meter: metrics,
       capabilities: CAPABILITIES,
-      isShared: (org, general, event) =>
-        core.orgPolicy.rules.has(org) ? core.orgPolicy.share(org, general, event).allowed : undefined,
+      share: (org, general, event) =>
+        core.orgPolicy.rules.has(org) ? core.orgPolicy.share(org, general, event) : undefined,
     },
   );
   relayCodeRequests({ self: card, mesh: core.mesh, roster, runtime });

@@ -114,6 +114,8 @@ const ReviewNoteSchema = z.object({
   narrowed: NarrowedSchema.optional(),
   /** Ids of the general's serious remarks from earlier commits that are still open. They outlive those reviews. */
   carried: z.array(z.string()).optional(),
+  /** Of a partner's review: the ids of its earlier remarks that are fixed. The answer stays as the partner signed it. */
+  settled: z.array(z.string()).optional(),
   dismissals: z.array(CarriedDismissalSchema).optional(),
   /** The specialists that must read the change: those in `requested`, and those still missing from earlier commits. */
   awaits: z.array(OpenRequestSchema).optional(),

@@ -3,10 +3,8 @@ import { exponentialBackoff } from '#lib/backoff.ts';
 import { sleep } from '#lib/sleep.ts';
 import { computeBlobName } from '#protocols/blob-name.ts';
 import { createParser } from '#protocols/compiled-parser.ts';
-import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { findGeneralKind } from '#protocols/generals.ts';
 import type { EventId, SlotId, TaskId } from '#protocols/ids.ts';
 import {
   type BorderReply,
@@ -22,7 +20,7 @@ import { deriveLentTaskId } from '#protocols/orgs/lent-work.ts';
 import { createAttestation } from '#protocols/orgs/proof.ts';
 import { DAY_MS, timestamp } from '#protocols/time.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
-import { type Answer, IncompleteSchema, type LentBy, type Result, type ReviewNote } from '#protocols/work/result.ts';
+import { type Answer, IncompleteSchema, type LentBy, OtherFilesSchema, type Result } from '#protocols/work/result.ts';
 import { deriveRunId, type RunId } from '#protocols/work/run.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
 import { computeOfferDeadline } from '../policy/offer-deadline.ts';
@@ -43,6 +41,7 @@ import { loadDiffAttachment, type SharedDiffParts } from './diff/attach-diff.ts'
 import { combineGaps } from './ending/incomplete.ts';
 import type { PartnerApprovals } from './partner-approvals.ts';
 import type { QuotaPauses } from './quota-pauses.ts';
+import { buildReviewNote, type ReviewNoteParts } from './review-note.ts';
 
 export interface BorrowingOptions {
   /** This org. */
@@ -53,7 +52,7 @@ export interface BorrowingOptions {
   readonly general: string;
 }
 
-export interface BorrowingParts extends SharedDiffParts {
+export interface BorrowingParts extends SharedDiffParts, ReviewNoteParts {
   readonly border: Pick<Border, 'ask'>;
   readonly credentials: Pick<Credentials, 'own' | 'sign' | 'check' | 'open'>;
   readonly undecided: PartnerApprovals;
@@ -90,6 +89,11 @@ export const OfferStateSchema = z.object({
   head: z.string().optional(),
   /** The part of a shared diff that could not be sent to the other org. */
   gap: IncompleteSchema.optional(),
+  /** The files of that diff whose changed values were masked. */
+  masked: z
+    .object({ caveats: z.array(z.string()), otherFiles: OtherFilesSchema })
+    .partial()
+    .optional(),
 });
 type OfferState = z.infer<typeof OfferStateSchema>;
 
@@ -97,7 +101,17 @@ const parseResult = createParser(BorderResultSchema);
 
 type BorrowedResult = Pick<
   Result,
-  'answer' | 'engine' | 'model' | 'agent' | 'usage' | 'lentBy' | 'review' | 'incomplete' | 'read' | 'leftOut'
+  | 'answer'
+  | 'engine'
+  | 'model'
+  | 'agent'
+  | 'usage'
+  | 'lentBy'
+  | 'review'
+  | 'incomplete'
+  | 'read'
+  | 'leftOut'
+  | 'caveats'
 >;
 type BorrowingTransition =
   | { readonly end: BorrowedResult }
@@ -236,13 +250,12 @@ async function handleFinalReply(
   switch (reply.type) {
     case 'done': {
       const answered = await verifyResult(reply, offered, context, options, parts);
-      return {
-        end: {
-          ...answered,
-          ...describeReading(answered, context.event, offered),
-          ...buildReviewNote(context.event, offered, options),
-        },
-      };
+      const { event, signal } = context;
+      const result = { ...answered, ...describeReading(answered, event, offered) };
+      const published = { org, general: options.general, event, head: offered.head, result, signal };
+      const review = offered.publish ? await buildReviewNote(published, parts) : undefined;
+      const { caveats, otherFiles } = (result.read === 'model' && offered.masked) || {};
+      return { end: { ...result, caveats, review: review && { ...review, otherFiles } } };
     }
     case 'busy': {
       const { retryAfterMs: ms, reason = 'no capacity', limits } = reply;
@@ -347,19 +360,6 @@ function describeReading({ incomplete, ...by }: BorrowedResult, { data }: MeshEv
   if (data.pullRequest === undefined && data.issue?.isPullRequest !== true) return {};
   const isRead = head !== undefined && getAnswerer(by).decidesCheck && incomplete?.state !== 'not-done';
   return { read: isRead ? 'model' : 'nothing' } as const;
-}
-
-/**
- * Returns the note that the review publisher needs to show the findings. They are never put on lines and never request
- * changes, because another org wrote them.
- */
-function buildReviewNote({ hops, data }: MeshEvent, offered: OfferState, { org, general }: BorrowingOptions) {
-  const { publish, head = data.pullRequest?.head.sha } = offered;
-  if (!publish || head === undefined || (data.pullRequest ?? data.issue)?.state !== 'open' || hops + 1 > MAX_HOPS)
-    return {};
-  const title = `${findGeneralKind(general)?.title ?? general} at ${org}`;
-  const review: ReviewNote = { title, head, least: 'low', onLines: false };
-  return { review };
 }
 
 function invalidResultError(org: string, problem: string): MeshError {

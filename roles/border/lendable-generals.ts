@@ -22,7 +22,7 @@ export interface LendableGeneral {
 
 export interface LendableGeneralsParts {
   readonly border: Pick<Border, 'ask'>;
-  readonly policy: Pick<OrgPolicy, 'orgs' | 'isShared' | 'onChange'>;
+  readonly policy: Pick<OrgPolicy, 'orgs' | 'isShared' | 'isAlwaysPublished' | 'onChange'>;
   readonly runtime: Pick<Runtime, 'after' | 'log'>;
   /** Gets the quota that each org reports. */
   readonly pauses?: Pick<QuotaPauses, 'report' | 'pauseOf'>;
@@ -130,7 +130,9 @@ export class LendableGenerals {
       const specialisations = [...(findGeneralKind(general)?.specialisations ?? [])];
       const name = borrowedName(general, org);
       const reviews = hasTrait(general, 'reviews-commits') && { reviews: true as const };
-      return { org, general, offered: { name, specialisations, concurrency: capacity, capacity, ...reviews } };
+      const published = this.#parts.policy.isAlwaysPublished(org, general) && { published: true as const };
+      const offered = { name, specialisations, concurrency: capacity, capacity, ...reviews, ...published };
+      return { org, general, offered };
     });
   }
 }

@@ -27,7 +27,7 @@ import { EventReopener } from './event-reopener.ts';
 import { EventWorker } from './event-worker.ts';
 import { OpenEvents } from './open-events.ts';
 import { areSameOwners, findOwner } from './ownership.ts';
-import { Planner, type PlannerOptions, type SharingPredicate } from './planner.ts';
+import { Planner, type PlannerOptions, type SharingPolicy } from './planner.ts';
 import { fixRoutes, type RouteSource } from './routing/definitions/route-source.ts';
 import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
@@ -62,7 +62,7 @@ export interface OrchestratorParts {
   readonly runtime: Runtime;
   readonly meter: Meter;
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
-  readonly isShared?: SharingPredicate;
+  readonly share?: SharingPolicy;
   readonly capabilities?: readonly Capability[];
 }
 
@@ -147,7 +147,7 @@ export class Orchestrator {
       tables,
       runtime,
       advisers,
-      isShared: parts.isShared,
+      share: parts.share,
     });
     const events = new OpenEvents({ journal, tables });
     const scheduler = new TaskScheduler({ clusterView, dispatcher, runtime, meter, ...this.#createSchedulerHooks() });

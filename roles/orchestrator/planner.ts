@@ -1,6 +1,7 @@
 import type { RouteTestView } from '#protocols/api/operator.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { SlotId } from '#protocols/ids.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
@@ -8,8 +9,9 @@ import { isProposalOutput } from '#protocols/work/proposal.ts';
 import type { RouteRule } from '#protocols/work/route.ts';
 import { getPlan } from '../policy/alerts.ts';
 import { isEventPaused } from '../policy/definitions/pause.ts';
-import { parseReviewRetry } from '../policy/review.ts';
+import { getHeadToReview, parseReviewRetry } from '../policy/review.ts';
 import { getTrustLevel } from '../policy/trust.ts';
+import type { ShareDecision } from '../ports/orgs/org-policy.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import type { Advice, Adviser, DecisionDraft, LoadedFacts, Standing } from './adviser.ts';
@@ -29,6 +31,7 @@ import type { RouteLearner } from './routing/learning/route-learner.ts';
 import { markUnfit, matchNodes, reviewsCommits } from './routing/match.ts';
 import type { MeshView } from './routing/mesh-view.ts';
 import { deriveNeeds, type TaskNeeds } from './routing/needs.ts';
+import { type IsPublished, isPublishedBy, restoreOpinions, separateOpinions } from './routing/opinions.ts';
 import { createSharingCheck } from './routing/partners.ts';
 import { type RoutingResult, routeEvent } from './routing/routes.ts';
 import { createSameActRouting } from './same-act.ts';
@@ -55,11 +58,11 @@ export interface PlannerParts {
   readonly runtime: Runtime;
   readonly advisers: readonly Adviser[];
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
-  readonly isShared?: SharingPredicate;
+  readonly share?: SharingPolicy;
 }
 
 /** Returns undefined if the policy does not name the org. */
-export type SharingPredicate = (org: string, general: string, event: MeshEvent) => boolean | undefined;
+export type SharingPolicy = (org: string, general: string, event: MeshEvent) => ShareDecision | undefined;
 
 /** Creates distribution records, but does not write them. */
 export class Planner {
@@ -136,7 +139,14 @@ export class Planner {
   }
 
   revise(previous: DistributionRecord, event: MeshEvent, taken: ReadonlySet<SlotId>): DistributionRecord | undefined {
-    const demands = restoreDemands(previous, event, this.#table.routes);
+    const demands = restoreOpinions(
+      restoreDemands(previous, event, this.#table.routes),
+      previous.review?.generals ?? [],
+      {
+        view: this.buildOutlook(event),
+        isPublished: this.#createPublishingCheck(event),
+      },
+    );
     const placement = this.#place(demands, event, previous.isQuestion);
     const at = timestamp(this.#parts.runtime);
     const times = { at, deadline: at + this.#options.deadlineMs };
@@ -206,8 +216,17 @@ export class Planner {
       (demand) =>
         !this.#isQuestion(demand) || matchNodes(event, demand.general, { isQuestion: true }, clusterView).length > 0,
     );
-    const resolved = { ...routing, demands: this.#resolveOneOf(demands, event) };
+    const chosen = this.#resolveOneOf(demands, event);
+    const isReview = getHeadToReview(event) !== undefined || standing.review === 'asked';
+    const context = { view, subject: event.subject, isReviewer, isPublished: this.#createPublishingCheck(event) };
+    const resolved = { ...routing, demands: isReview ? separateOpinions(chosen, context) : chosen };
     return advisers.reduce((result, adviser) => adviser.adjustRouting?.(result, event, view) ?? result, resolved);
+  }
+
+  #createPublishingCheck(event: MeshEvent): IsPublished {
+    const { share, clusterView } = this.#parts;
+    return (org, general) =>
+      isPublishedBy(share?.(org, general, event), clusterView.listOffers(borrowedName(general, org)));
   }
 
   /** The general skips the retry of a review, because only a task that has ended can be retried after the pause. */
@@ -255,13 +274,13 @@ export class Planner {
 
   /** Returns the nodes that could take the tasks of an event. */
   buildOutlook(event: MeshEvent, isQuestion = false, demands: readonly Demand[] = []): MeshView {
-    const { clusterView, isShared } = this.#parts;
+    const { clusterView, share } = this.#parts;
     const listOfferings = (general: string) => {
       const needs = this.needsOf(event, general, demands.find((each) => each.general === general)?.model);
       return matchNodes(event, general, { isQuestion, needs }, clusterView);
     };
     return {
-      isShared: isShared && ((org, general) => isShared(org, general, event)),
+      isShared: share && ((org, general) => share(org, general, event)?.allowed),
       org: clusterView.org,
       region: clusterView.region,
       nearFirst: this.#options.nearFirst,

@@ -27,14 +27,24 @@ export async function describeOtherFiles(toolContext: ToolContext): Promise<Pick
   const { all, reviewed, unjudged, passed, masked } = files;
   const held = unjudged.filter(({ code }) => code !== undefined).length;
   const otherFiles = {
+    ...countOtherFiles(all, reviewed, masked),
+    ...(passed.length + held > 0 && { ofFork: listFirstPaths(passed) }),
+    ...(held > 0 && { held: { files: held, passed: passed.length } }),
+  };
+  return { otherFiles, named: digestNamed(reviewed) };
+}
+
+export function countOtherFiles(
+  all: readonly ChangedFile[],
+  reviewed: readonly ChangedFile[],
+  masked: readonly ChangedFile[],
+): NonNullable<ReviewNote['otherFiles']> {
+  return {
     excluded: all.length - reviewed.length,
     skipped: reviewed.filter((file) => findSkipReason(file) !== undefined).length,
     of: all.length,
-    ...(passed.length + held > 0 && { ofFork: listFirstPaths(passed) }),
-    ...(held > 0 && { held: { files: held, passed: passed.length } }),
     ...(masked.length > 0 && { masked: { files: masked.length, paths: listFirstPaths(masked) } }),
   };
-  return { otherFiles, named: digestNamed(reviewed) };
 }
 
 function digestNamed(files: readonly ChangedFile[]): string | undefined {

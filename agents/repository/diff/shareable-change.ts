@@ -12,8 +12,10 @@ import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
 import { openGate } from '../../context/task/open-gate.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { findSkipReason } from './changed-files.ts';
+import { countOtherFiles } from './other-files.ts';
 import { loadPushers } from './pushers.ts';
 import { findReviewExclusion } from './review-scope.ts';
+import { hasMaskedValues, listMaskedNotes } from './unjudged-files.ts';
 
 const NO_FORGE = { cause: 'diff', problem: 'the orchestrator has no credentials for the forge' } as const;
 const REFUSED = { cause: 'diff', problem: 'the forge denied access to the diff' } as const;
@@ -56,10 +58,9 @@ export async function loadShareableChange(
   }));
   const changed = await unlessRefused(gate.forge?.changedFiles({ repository, number, commits }, signal), signal);
   if (changed === undefined) return REFUSED;
+  const reviewed = changed.items.filter(({ path }) => isPathSelected(reviews.paths, path));
   const items = await replaceExcludedOrigins(
-    changed.items
-      .filter(({ path }) => isPathSelected(reviews.paths, path))
-      .map(({ keysDigest: _, hasMaskedAddition: _masked, ...file }: GatedFile) => file),
+    reviewed.map(({ keysDigest: _, hasMaskedAddition: _masked, ...file }: GatedFile) => file),
     (path) => isPathReadable(reviews.paths, path),
     // What was excluded does not leave the org. The file counts as unread, so that the partner's review cannot pass it.
     async () => undefined,
@@ -79,7 +80,9 @@ export async function loadShareableChange(
     return { leftOut: 'reviews.paths', because: 'it excludes every changed file' };
   }
   const current = data.pullRequest === undefined ? await refreshEvent(event, pull.labels, forge, signal) : event;
-  return { head: commits.head, files: { items, cut }, current };
+  const masked = reviewed.filter(hasMaskedValues);
+  const notes = { caveats: listMaskedNotes(masked), otherFiles: countOtherFiles(changed.items, reviewed, masked) };
+  return { head: commits.head, files: { items, cut }, current, ...(masked.length > 0 && { masked: notes }) };
 }
 
 /** A comment event has no commit. Since the comment, the head may have moved or the repository become private. */

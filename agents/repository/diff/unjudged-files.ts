@@ -10,7 +10,7 @@ import { isFromFork, isHarmless } from '../../context/task/fork-files.ts';
 import { judgeLockFiles } from '../../context/task/lock-files.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
-import { fetchChange, findSkipReason, lacksPatch } from './changed-files.ts';
+import { fetchChange, findSkipReason, lacksPatch, listFileNotes } from './changed-files.ts';
 
 /** A changed file that holds the check until a maintainer decides. */
 export interface UnjudgedFile {
@@ -42,7 +42,7 @@ export async function listUnjudgedFiles(toolContext: ToolContext, forge: GatedFo
   if (all.every(isPlain)) return { ...change, unjudged: [], passed: [], masked: [] };
   if (!(await isFromFork(toolContext))) {
     const withheld = (await listDueFiles(all, toolContext)).filter(({ path }) => !reviewed.has(path));
-    const masked = change.reviewed.filter((file) => findGap(file) === 'fork-masked');
+    const masked = change.reviewed.filter(hasMaskedValues);
     return { ...change, unjudged: withheld.map(({ path }) => ({ path, cause: 'own-exclusion' })), passed: [], masked };
   }
   const locks = await judgeLockFiles(all, toolContext);
@@ -53,6 +53,15 @@ export async function listUnjudgedFiles(toolContext: ToolContext, forge: GatedFo
   });
   const passed = all.filter((file) => passes(file) && findGap(reviewed.get(file.path)) !== undefined);
   return { ...change, unjudged, passed, masked: [] };
+}
+
+/** Whether a model reads all that a change does to a file, except for the values that it adds. */
+export function hasMaskedValues(file: GatedFile): boolean {
+  return findGap(file) === 'fork-masked';
+}
+
+export function listMaskedNotes(masked: readonly ChangedFile[]): string[] {
+  return listFileNotes('Masked values were not read', masked);
 }
 
 /** Returns why a model does not see all that a change does to a file. @param file undefined if it is excluded */

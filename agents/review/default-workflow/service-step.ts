@@ -1,14 +1,10 @@
 import { MeshError } from '#protocols/errors.ts';
-import { isAtLeast } from '#protocols/events/event-constants.ts';
-import type { Answer } from '#protocols/work/result.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import { type StepContext, shouldReadDiff } from '../../context/task/step-context.ts';
 import { createFileReader } from '../../repository/file-reader.ts';
 import { askService } from '../../services/ask-service.ts';
-import { type EarlierRemark, isOwnOpen } from '../remarks/earlier-remarks.ts';
-import { findRepeats } from '../remarks/repeats.ts';
-import type { ReviewSession } from '../reviewing.ts';
+import { listFixed } from '../remarks/repeats.ts';
 import { loadChanges, type ThinkResult } from './analyse.ts';
 import { markCheckPending } from './publish.ts';
 import { judgeRelevance } from './relevance.ts';
@@ -35,7 +31,8 @@ export async function analyseWithService(before: AnalysisState, name: string, st
     );
     if ('remote' in reply) return { to: 'think', transcript: { ...transcript, remote: reply.remote } };
     const { answer, incomplete } = reply.analysis;
-    const settled = reviewing && incomplete === undefined ? await listFixed(answer, reviewing, step) : [];
+    const read = createFileReader(step.toolContext);
+    const settled = reviewing && incomplete === undefined ? await listFixed(answer, reviewing, read) : [];
     return {
       transcript,
       analysis: { ...reply.analysis, answer: settled.length === 0 ? answer : fitAnswer({ ...answer, settled }) },
@@ -53,14 +50,4 @@ export async function judgeChange(before: AnalysisState, step: StepContext) {
   const { scope, unreviewed, judged } = await loadChanges({ ...before, reviewing }, step);
   const { skipped } = judged ? await judgeRelevance(judged, before, step) : {};
   return { change: scope ?? unreviewed, skipped };
-}
-
-/** A service always gets the whole change, so an earlier finding that it does not repeat is fixed. */
-async function listFixed(answer: Answer, reviewing: ReviewSession, { toolContext }: StepContext): Promise<string[]> {
-  const earlier = reviewing.earlier.filter(isOwnOpen);
-  const repeats = await findRepeats(answer, { head: reviewing.head, earlier }, createFileReader(toolContext));
-  // The least severe findings of a long answer are omitted first.
-  const mayBeOmitted = ({ severity }: EarlierRemark) =>
-    answer.omitted !== undefined && answer.findings.every((finding) => isAtLeast(finding.severity, severity));
-  return earlier.filter((each) => !Object.values(repeats).includes(each.id) && !mayBeOmitted(each)).map(({ id }) => id);
 }

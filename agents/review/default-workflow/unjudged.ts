@@ -4,13 +4,8 @@ import { MAX_WAITING_FILES } from '#protocols/work/waiting-files.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
-import {
-  describeUnread,
-  listFileNotes,
-  listSkippedFiles,
-  MAX_PATH_CHARS,
-} from '../../repository/diff/changed-files.ts';
-import { listUnjudgedFiles, type UnjudgedFile } from '../../repository/diff/unjudged-files.ts';
+import { describeUnread, listSkippedFiles, MAX_PATH_CHARS } from '../../repository/diff/changed-files.ts';
+import { listMaskedNotes, listUnjudgedFiles, type UnjudgedFile } from '../../repository/diff/unjudged-files.ts';
 import { applyAcceptances, getAcceptances } from '../overrides/acceptances.ts';
 import { NO_DIFF } from './unread-diff.ts';
 
@@ -31,7 +26,7 @@ export async function markUnjudgedFiles(analysis: Analysis, step: StepContext): 
   const files = await unlessRefused(listUnjudgedFiles(toolContext, forge), signal);
   if (files === undefined) return { ...analysis, incomplete: analysis.incomplete ?? NO_DIFF };
   const { all, cut, unjudged, passed, masked } = files;
-  const noted = withCaveats(analysis, read === 'model' ? listFileNotes('Masked values were not read', masked) : []);
+  const noted = withCaveats(analysis, read === 'model' ? listMaskedNotes(masked) : []);
   const large = unjudged.filter(({ cause }) => cause === 'fork-large').length;
   const hasOtherGap = analysis.incomplete !== undefined && (cut || patchless === 0 || patchless > large);
   if (hasOtherGap || passed.length + unjudged.length === 0) return noted;

@@ -51,6 +51,6 @@ function eventTime({ event }: EventHistory): number {
 
 function hasRemarked({ done }: Task, head: string): boolean {
   const { review, answer } = done?.result ?? {};
-  const count = (answer?.findings.length ?? 0) + (answer?.settled?.length ?? 0);
+  const count = (answer?.findings.length ?? 0) + ((review?.settled ?? answer?.settled)?.length ?? 0);
   return review !== undefined && review.head !== head && count > 0;
 }

@@ -9,16 +9,17 @@ import { getRow } from '#roles/replica/tables/rows.ts';
 import { getReviewablePull } from '../overrides/merged.ts';
 import { appendRetry } from '../queries/retry-review.ts';
 import { loadHeadReview, type ReviewStateParts } from '../queries/review-state.ts';
-import type { ReviewEnd } from '../tables/review-ends.ts';
+import { isUnpublished, listEnds } from '../queries/review-tasks.ts';
 
 export interface SpecialistStarterParts extends ReviewStateParts {
   readonly runtime: Runtime;
 }
 
 /**
- * Starts the specialists that the code reviewer requested and that had skipped the change. The state of the review says
- * which are due, so nothing is lost in a crash. Every orchestrator does this, whatever its own `routing.reviewers`: the
- * id of the event is derived from the skipped task, so they all write the same event.
+ * Starts the specialists that the code reviewer requested and that had skipped the change, and the reviewers whose task
+ * ended with a partner's unpublished answer. The state of the review says which are due, so nothing is lost in a crash.
+ * Every orchestrator does this, whatever its own `routing.reviewers`: the id of the event is derived from the ended task,
+ * so they all write the same event.
  */
 export class SpecialistStarter extends Follower {
   readonly #parts: SpecialistStarterParts;
@@ -44,10 +45,12 @@ export class SpecialistStarter extends Follower {
   /** The request and the skip arrive in any order. */
   #onEnd(eventId: EventId): void {
     const { tables } = this.#parts;
-    const ends = Object.values<ReviewEnd>(getRow(tables, 'review_ends', eventId)?.ends ?? {});
-    const relevant = ends.filter((end) => end.requests !== undefined || hasSkippedFiles(end));
+    const relevant = listEnds(eventId, tables).filter(
+      (end) => end.requests !== undefined || hasSkippedFiles(end) || isUnpublished(end),
+    );
     const subject = relevant.length === 0 ? undefined : getEventRow(eventId, tables)?.subject;
     if (subject === undefined) return;
+    if (relevant.some(isUnpublished)) this.#enqueue(subject);
     for (const [head, base] of new Map(relevant.map((end) => [end.head, end.base])))
       if (head !== undefined && base !== undefined) this.#enqueue(subject, { head, base });
   }

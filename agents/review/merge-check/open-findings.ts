@@ -18,6 +18,7 @@ import { formatCaveats, formatReviewSummary } from '../publishing/summary.ts';
 import { computeWaitDeadline } from '../publishing/wait-deadline.ts';
 import { hasAllRecords, isOpening, loadPullRecords, type PullRecords } from '../pull-records.ts';
 import type { HeadReview } from '../queries/review-state.ts';
+import { isUnpublished } from '../queries/review-tasks.ts';
 import { selectAdvice } from '../remarks/advice.ts';
 import { type CurrentRemarks, loadRemarks } from '../remarks/current-remarks.ts';
 import { collectRemarks, hasId, isFact, isOpenRemark, isSeriousRemark, type Remark } from '../remarks/remarks.ts';
@@ -180,7 +181,7 @@ function listUnfixedAt(head: string, { reviews, verdicts }: PullRecords, current
 function findUnlisted({ generals }: HeadReview, { reviews }: PullRecords, published: PublishedState): boolean {
   const isRestorable = published.summary !== undefined || published.threads.length > 0;
   return generals.some(({ end }) => {
-    if (end?.isSerious !== true) return false;
+    if (end?.isSerious !== true || isUnpublished(end)) return false;
     const isRecorded = reviews.some(({ eventId, slot }) => eventId === end.eventId && slot === end.slot);
     return !isRecorded && (end.head === undefined || !isRestorable);
   });

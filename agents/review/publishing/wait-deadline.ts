@@ -24,7 +24,7 @@ function computeTaskDeadline(
   { receivedAt = 0, distribution }: EventHistory,
   { now, isOffered }: WaitDeadlineOptions,
 ): number {
-  if (isEnded(task)) return 0;
+  if (isEnded(task) || task.plan.isSecondOpinion) return 0;
   // The developer responds to reviews with code, which may take an hour, and reviews nothing itself.
   if (hasTrait(task.general, 'develops')) return 0;
   // Replies and proposals are no part of the review.

@@ -22,7 +22,7 @@ import { yieldsToRequest } from '../../repository/diff/review-scope.ts';
 import type { Acceptances } from '../overrides/acceptances.ts';
 import { deriveReader, type ReviewEnd } from '../tables/review-ends.ts';
 import { deriveRetryId, type RetriedTask } from './review-retry.ts';
-import { isTaskOf, type ReviewEvent, type TaskEnd, type TimedRequest } from './review-tasks.ts';
+import { isTaskOf, isUnpublished, type ReviewEvent, type TaskEnd, type TimedRequest } from './review-tasks.ts';
 
 /** A pull request as the forge shows it, or as its newest event did. */
 export interface CurrentPull extends ReviewedHead {
@@ -108,6 +108,10 @@ export function deriveGeneralProgress(
     const isWaiting = asked.some(({ isWaiting }) => isWaiting);
     return { ...latest, state: isWaiting ? 'pending' : 'given-up', reason: 'no-node', isAbsent: true };
   }
+  // The partner was to stand in: `publish` was removed since, or an older node routed the event.
+  const opinion = asked.findLast((each) => each.opinion !== undefined)?.opinion;
+  if (opinion !== undefined)
+    return describeRequest({ general, reason: '', at: opinion.at }, opinion, own, facts, context);
   const isOverdue = context.hasPassed(Math.max(since, context.pull.at) + LOST_GIVE_UP_MS);
   return { ...latest, state: isOverdue ? 'given-up' : 'pending', reason: 'lost' };
 }
@@ -144,11 +148,13 @@ function narrowTo(
   const isOff = ({ reason, cluster = '' }: (typeof waits)[number]) =>
     reason === NOBODY_OFFERS || getRow(tables, 'generals', tableKey(cluster, general))?.status === 'inactive';
   const isAbsent = event.absent.includes(general) || (tasks.length === 0 && waits.length > 0 && waits.every(isOff));
-  const ends = event.ends
-    .filter((end) => isOwn(end.general) && !(isAbsent && end.outcome === 'dead'))
+  const all = event.ends.filter((end) => isOwn(end.general) && !(isAbsent && end.outcome === 'dead'));
+  const opinion = all.find((end) => end.general !== general && isUnpublished(end));
+  const ends = all
+    .filter((end) => end.general === general || !isUnpublished(end))
     .map((end) => withoutAcceptedFiles(end, acceptances));
-  const unrecorded = isAsked && !isAbsent && ends.length === 0 ? findUnrecordedResult(history, tasks) : undefined;
-  return { eventId, at, history, isAsked, tasks, ends, isAbsent, isWaiting: waits.length > 0, unrecorded };
+  const unrecorded = isAsked && !isAbsent && all.length === 0 ? findUnrecordedResult(history, tasks) : undefined;
+  return { eventId, at, history, isAsked, tasks, ends, opinion, isAbsent, isWaiting: waits.length > 0, unrecorded };
 }
 
 function withoutAcceptedFiles(end: TaskEnd, acceptances: Acceptances): TaskEnd {
@@ -232,7 +238,7 @@ function describeSkip(skip: TaskEnd, facts: CommonFacts, { isRequested }: Progre
 
 /** A specialist that skipped the change, and that the code reviewer requested, gets a retry of that task. */
 function describeRequest(
-  { general, reason, at }: TimedRequest,
+  { general, reason, at }: Omit<TimedRequest, 'heads'>,
   skip: TaskEnd,
   events: readonly OwnEvent[],
   facts: CommonFacts,

@@ -114,11 +114,14 @@ function extractReviews(history: EventHistory): RecordedReview[] {
   const { eventId, tasks } = history;
   const done = tasks.flatMap(({ slot, done }): RecordedReview[] => {
     if (done?.result.review === undefined || done.result.review.ofChecks) return [];
-    const { general, engine, model, answer, review: note, degraded, passed, joined, read, caveats } = done.result;
+    const { general, engine, model, review: note, degraded, passed, joined, read, caveats } = done.result;
+    const answer = { ...done.result.answer, ...(note.settled && { settled: note.settled }) };
     const incomplete = done.result.incomplete ?? (note.unread === undefined ? undefined : PARTLY_READ);
     const review = { eventId, slot, general, engine, model, answer, note, incomplete, degraded, read, caveats };
-    const { skipped, endpoint } = done.result;
-    return [{ at: done.at, review: { ...review, passed, joined, skipped, endpoint } }];
+    const { skipped, endpoint, lentBy } = done.result;
+    return [
+      { at: done.at, review: { ...review, passed, joined, skipped, endpoint, ...(lentBy && { isByPartner: true }) } },
+    ];
   });
   return [...done, ...filterReviewTasks(history).flatMap((task) => toDeadReview(task, history))];
 }

@@ -73,7 +73,10 @@ export async function loadHeadEvents(
     for (const end of listEnds(eventId, tables)) {
       const retryId = deriveRetryId(end);
       if (seen.has(retryId) || !isKnown(retryId, tables)) continue;
-      await visit(retryId, event?.ends.some(({ slot }) => slot === end.slot) ? [end.general] : undefined);
+      // After an unpublished answer, the retry asks the general of this org.
+      const retried =
+        (isUnpublished(end) && event?.generals.find((name) => isTaskOf(end.general, name))) || end.general;
+      await visit(retryId, event?.ends.some(({ slot }) => slot === end.slot) ? [retried] : undefined);
     }
   };
   // Oldest first, so that a retry is reached from its task.
@@ -175,6 +178,11 @@ export function mayReview(general: string): boolean {
 /** A partner's general may stand in for one of this org. */
 export function isTaskOf(taskGeneral: string, general: string): boolean {
   return taskGeneral === general || taskGeneral.startsWith(`${general}-at-`);
+}
+
+/** Whether a task ended with a partner's answer that the pull request does not show. That is never a review. */
+export function isUnpublished({ general, outcome, head }: TaskEnd): boolean {
+  return isBorrowedName(general) && head === undefined && (outcome === 'complete' || outcome === 'incomplete');
 }
 
 export function listEnds(eventId: EventId, tables: Tables): TaskEnd[] {

@@ -23,6 +23,8 @@ export const EarlierRemarkSchema = z
     state: z.enum(['open', 'closed', 'settled']),
     /** Whether the same general made the remark. A failed check belongs to none. */
     isOwn: z.boolean(),
+    /** Set if a partner made the remark, and the general only judges whether it is fixed. `isOwn` is then true. */
+    isAdopted: z.literal(true).optional(),
     isByRules: z.boolean(),
     /** Set if it should block a merge. */
     isGrave: z.literal(true).optional(),
@@ -41,16 +43,21 @@ const MAX_DETAIL_CHARS = 500;
 /** Maximum number of remarks that a reviewer gets. */
 const MAX_EARLIER_REMARKS = 100;
 
-/** Omits rejected remarks: they were never published, and a later commit may make them true. */
+/**
+ * Omits rejected remarks: they were never published, and a later commit may make them true.
+ * @param adopted the generals of partners whose remarks this general judges too
+ */
 export function toEarlierRemarks(
   remarks: readonly Remark[],
   threads: readonly ReviewThread[],
   general: string,
+  adopted: readonly string[] = [],
 ): EarlierRemark[] {
   const known = remarks.filter(({ isRejected }) => !isRejected);
   const all = known.map((remark): EarlierRemark => {
     const { id, head, path, line, severity, title, detail, isByRules, isBlocking, by } = remark;
     const thread = threads.find((each) => hasId(remark, each.remark));
+    const isAdopted = !by.includes(general) && by.some((each) => adopted.includes(each));
     return {
       id,
       head,
@@ -59,7 +66,8 @@ export function toEarlierRemarks(
       detail: detail.slice(0, MAX_DETAIL_CHARS),
       isByRules,
       // Anybody may settle a remark whose author is no longer known.
-      isOwn: by.includes(general) || by.length === 0,
+      isOwn: by.includes(general) || by.length === 0 || isAdopted,
+      ...(isAdopted && { isAdopted }),
       path,
       line,
       ...(isBlocking && { isGrave: isBlocking }),

@@ -24,6 +24,8 @@ export interface Review {
   readonly engine: Result['engine'];
   readonly model?: string;
   readonly endpoint?: string;
+  /** Set if the general belongs to another org. */
+  readonly isByPartner?: true;
   readonly answer: Answer;
   readonly note: ReviewNote;
   readonly incomplete?: Incomplete;
@@ -320,11 +322,20 @@ function listAliases(known: DraftRemark, next: DraftRemark): readonly string[] {
   return [...new Set([...listIds(known), ...listIds(next)])].filter((id) => id !== known.id);
 }
 
-/** Whether a general that found the problem settled it, and none that found it left it open at a later head. */
+/**
+ * Whether a general settled the problem, and none that found it left it open at a later head. A partner cannot settle
+ * what this org found. It is shown no earlier remark, so it leaves one open only by reporting it again.
+ */
 function isSettled({ remark, finders, settledBy }: RemarkDraft, reviews: readonly Review[]): boolean {
+  if (settledBy.size === 0) return false;
+  const partners = new Set(reviews.flatMap(({ general, isByPartner }) => (isByPartner ? general : [])));
+  if (settledBy.isSubsetOf(partners) && !partners.isSupersetOf(finders)) return false;
+  const settledAt = reviews.findLastIndex(({ answer }) => answer.settled?.some((id) => hasId(remark, id)));
   const isLater = ({ general, note, incomplete }: Review) =>
     incomplete === undefined && note.head !== remark.head && !settledBy.has(general);
   const keepsOpen = ([general, reviewIndex]: readonly [string, number]) =>
-    reviews.some((each, i) => i > reviewIndex && each.general === general && isLater(each));
-  return settledBy.size > 0 && ![...finders].some(keepsOpen);
+    partners.has(general)
+      ? reviewIndex > settledAt || reviews[reviewIndex]?.note.head === reviews[settledAt]?.note.head
+      : reviews.some((each, i) => i > reviewIndex && each.general === general && isLater(each));
+  return ![...finders].some(keepsOpen);
 }

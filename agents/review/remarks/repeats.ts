@@ -1,8 +1,9 @@
+import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import { type Answer, type Finding, isTestSuggestion } from '#protocols/work/result.ts';
 import type { ReadFile } from '../../repository/file-reader.ts';
 import { isWorse } from '../dismissals/dismissed.ts';
-import type { EarlierRemark } from './earlier-remarks.ts';
+import { type EarlierRemark, isOwnOpen } from './earlier-remarks.ts';
 import { createLineMapper } from './follow-line.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';
 
@@ -37,6 +38,19 @@ export async function findRepeats(
     }
   }
   return repeats;
+}
+
+/**
+ * Returns the ids of the remarks that a complete review by a service or a partner has fixed. Both get the whole change
+ * and no earlier remark, so their own finding is fixed if they do not repeat it.
+ */
+export async function listFixed(answer: Answer, { head, earlier }: RepeatsOptions, read: ReadFile): Promise<string[]> {
+  const own = earlier.filter((each) => isOwnOpen(each) && !each.isAdopted);
+  const repeated = Object.values(await findRepeats(answer, { head, earlier: own }, read));
+  // The least severe findings of a long answer are omitted first.
+  const mayBeOmitted = ({ severity }: EarlierRemark) =>
+    answer.omitted !== undefined && answer.findings.every((finding) => isAtLeast(finding.severity, severity));
+  return own.filter((each) => !repeated.includes(each.id) && !mayBeOmitted(each)).map(({ id }) => id);
 }
 
 /**

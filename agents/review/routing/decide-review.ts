@@ -33,12 +33,17 @@ export function decideReview(
   const isFull = command?.name === 'review' && command.isFull;
   const named = listNamedSpecialists(event);
   const isAgain = (command !== undefined && named.length === 0) || isResumedReview(event);
-  const reviewing = routing.demands.filter(({ general, team }) => team !== undefined || isReviewer(general));
-  const covered = reviewing.flatMap(({ general, rule }) => {
+  const reviewing = routing.demands.filter(
+    ({ general, team, besides }) => (team ?? besides) !== undefined || isReviewer(general),
+  );
+  const covered = reviewing.flatMap(({ general, rule, besides }) => {
     // The other task of a named specialist may skip the change.
-    if (isFull || named.includes(general)) return [];
-    const eventId = findCoveringEvent(general, wanted, asks, { isAgain });
-    return eventId === undefined ? [] : [{ general, rule, eventId }];
+    if (isFull || named.includes(besides ?? general)) return [];
+    // A partner that was to stand in gets no head that either org has reviewed.
+    const eventId =
+      findCoveringEvent(general, wanted, asks, { isAgain }) ??
+      (besides && findCoveringEvent(besides, wanted, asks, { isAgain }));
+    return eventId ? [{ general, rule, eventId }] : [];
   });
   const isCovered = (name: string) => covered.some(({ general }) => general === name);
   const generals = reviewing.map(({ general }) => general).filter((general) => !isCovered(general));

@@ -2,7 +2,7 @@ import type { Concern } from '#protocols/api/operator.ts';
 import { asMeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { BorderOffer } from '#protocols/orgs/border.ts';
-import { acceptOffer, isAcceptedFrom, isSharedWith, shareEvent } from '#roles/policy/orgs/decide.ts';
+import { acceptOffer, isAcceptedFrom, isAlwaysPublished, isSharedWith, shareEvent } from '#roles/policy/orgs/decide.ts';
 import { NO_POLICY, type Policy } from '#roles/policy/orgs/schema.ts';
 import type { AcceptDecision, KnownOrg, OrgPolicy, OrgQuota, ShareDecision } from '#roles/ports/orgs/org-policy.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -104,6 +104,10 @@ export class FilePolicy implements OrgPolicy {
 
   isShared(org: string, general: string): boolean {
     return isSharedWith(this.#policy, org, general);
+  }
+
+  isAlwaysPublished(org: string, general: string): boolean {
+    return isAlwaysPublished(this.#policy, org, general);
   }
 
   isAccepted(org: string, general: string): boolean {

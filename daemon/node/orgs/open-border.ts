@@ -1,4 +1,5 @@
 import { loadShareableChange } from '#agents/repository/diff/shareable-change.ts';
+import { linkPartnerRemarks } from '#agents/review/remarks/partner-remarks.ts';
 import { requireNothingHidden } from '#agents/runs/hidden-files.ts';
 import { type BorderNode, createBorder } from '../../adapters/mesh/border/border.ts';
 import { loadIdentity } from '../../adapters/mesh/identity.ts';
@@ -41,6 +42,11 @@ export async function openBorder(
       return grantRepositoryRead(repository, core.platform);
     },
     loadChange: (event, signal) => loadShareableChange(event, settings(), signal),
+    linkRemarks: async (review) => {
+      const threads = await core.platform.client?.loadThreads();
+      const { replica: journal, store, redact } = core;
+      return linkPartnerRemarks(review, { ...settings(), journal, tables: store.tables, threads, redact });
+    },
   });
   return { ...work, partners: () => border.partners(), releaseRemoved: () => border.releaseRemoved() };
 }

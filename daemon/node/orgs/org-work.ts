@@ -17,6 +17,7 @@ import { summarizeOwnGenerals } from '#roles/border/own-generals.ts';
 import { PartnerApprovals } from '#roles/border/partner-approvals.ts';
 import { QuotaPauses } from '#roles/border/quota-pauses.ts';
 import { Quotas } from '#roles/border/quotas.ts';
+import type { ReviewNoteParts } from '#roles/border/review-note.ts';
 import { grantSharedCode, type SharedCodeParts } from '#roles/border/shared-code.ts';
 import { withdrawCancelled } from '#roles/border/withdrawing.ts';
 import { type BorrowedGenerals, General } from '#roles/general/general.ts';
@@ -34,7 +35,7 @@ import type { Blobs } from '#roles/ports/store/blobs.ts';
 import { LentTexts } from '#roles/replica/queries/lent-texts.ts';
 import type { Core } from '../core.ts';
 
-export interface OrgWorkParts {
+export interface OrgWorkParts extends ReviewNoteParts {
   readonly policy: OrgPolicy;
   readonly credentials: Credentials;
   readonly border: Border & { start(): Promise<void>; stop(): Promise<void> };

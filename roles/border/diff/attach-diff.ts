@@ -4,7 +4,7 @@ import type { SharedEvent } from '#protocols/orgs/border.ts';
 import { SHARED_DIFF_LIMITS } from '#protocols/orgs/shared-diff.ts';
 import type { Incomplete } from '#protocols/work/result.ts';
 import { jsonByteLength } from '../../policy/fit-answer.ts';
-import type { ChangeLoader } from '../../ports/forge/shareable-change.ts';
+import type { ChangeLoader, MaskedFiles } from '../../ports/forge/shareable-change.ts';
 import type { OrgPolicy } from '../../ports/orgs/org-policy.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
 import { packDiff } from './pack-diff.ts';
@@ -18,7 +18,12 @@ export interface SharedDiffParts {
 
 /** The diff for an offer, or the repository setting that excludes the pull request. */
 export type DiffAttachment =
-  | { readonly diff?: SharedEvent['data']['diff']; readonly head?: string; readonly gap?: Incomplete }
+  | {
+      readonly diff?: SharedEvent['data']['diff'];
+      readonly head?: string;
+      readonly gap?: Incomplete;
+      readonly masked?: MaskedFiles;
+    }
   | { readonly leftOut: string; readonly because: string };
 
 interface DiffRequest {
@@ -45,5 +50,5 @@ export async function loadDiffAttachment(request: DiffRequest, parts: SharedDiff
   const now = parts.policy.share(org, general, change.current);
   if (!now.allowed || now.diff !== true) return withhold('orgs.yaml no longer shares the diff of this pull request');
   const room = Math.min(SHARED_DIFF_LIMITS.bytes, SHARED_DIFF_LIMITS.eventBytes - jsonByteLength(shared.event));
-  return { ...packDiff(change.files, room, parts.redact), head: change.head };
+  return { ...packDiff(change.files, room, parts.redact), head: change.head, masked: change.masked };
 }

@@ -24,6 +24,8 @@ export interface Demand {
   readonly orgs?: readonly string[];
   /** Set for a second opinion: `general` is then that of this partner. */
   readonly partner?: string;
+  /** Of a second opinion that the rule did not ask for as one: the general that the partner was to stand in for. */
+  readonly besides?: string;
   /** Set if the general takes part in a review in which the code reviewer reads first. */
   readonly team?: ReviewTeam;
 }

@@ -26,12 +26,10 @@ export interface Placement {
 export function planPlacement(demands: readonly Demand[], subject: string, meshView: MeshView): Placement {
   const slots: SlotPlan[] = [];
   const waiting: DistributionRecord['waiting'] = [];
-  const asked = demands.flatMap(({ general, partner }) => (partner === undefined ? [] : [general]));
-  for (const each of demands) {
-    const demand = each.orgs === undefined ? each : { ...each, orgs: omitAsked(each.general, each.orgs, asked) };
+  for (const demand of demands) {
     const { rule, strategy, priority, model, team } = demand;
     const context = buildSelectionContext(demand, subject, meshView);
-    const general = chooseLender(demand, meshView, context);
+    const general = chooseLender(demand, demands, subject, meshView);
     const offerings = meshView
       .offerings(general)
       .map((each) => requireModel(each, model))
@@ -58,7 +56,7 @@ export function planPlacement(demands: readonly Demand[], subject: string, meshV
         waiting.push({
           ...base,
           general: demand.general,
-          ...describeWaiting(formatWaitReason(offerings, candidates), findAbsentOrgs(demand, meshView)),
+          ...describeWaiting(formatWaitReason(offerings, candidates), findAbsentOrgs(demand, demands, meshView)),
         });
       }
     }
@@ -218,8 +216,10 @@ export function endWaiting(previous: DistributionRecord, at: number, ended = pre
  * Returns the general that gets the work: the local one if a node can take it now, otherwise that of the partner org
  * with the best locally measured score.
  */
-function chooseLender(demand: Demand, meshView: MeshView, context: SelectionContext): string {
-  const { general, orgs = [SELF] } = demand;
+export function chooseLender(demand: Demand, all: readonly Demand[], subject: string, meshView: MeshView): string {
+  const { general } = demand;
+  const orgs = listAllowedOrgs(demand, all);
+  const context = buildSelectionContext(demand, subject, meshView);
   const listWithCapacity = (name: string): readonly Offering[] =>
     meshView.offerings(name).filter((each) => isLive(each, meshView.org) && hasCapacity(each));
   const isOwnAllowed = orgs.includes(SELF);
@@ -235,8 +235,15 @@ function chooseLender(demand: Demand, meshView: MeshView, context: SelectionCont
   return best?.name ?? (isOwnAllowed ? general : ((shared[0] ?? others[0])?.name ?? general));
 }
 
+function listAllowedOrgs({ general, orgs = [SELF] }: Demand, all: readonly Demand[]): readonly string[] {
+  const asked = all.flatMap((each) => (each.partner === undefined ? [] : [each.general]));
+  return omitAsked(general, orgs, asked);
+}
+
 /** Returns the partners of a rule whose general no node offers. */
-function findAbsentOrgs({ general, orgs = [], partner }: Demand, meshView: MeshView): string[] {
+function findAbsentOrgs(demand: Demand, all: readonly Demand[], meshView: MeshView): string[] {
+  const { general, partner } = demand;
+  const orgs = listAllowedOrgs(demand, all);
   if (partner !== undefined) return meshView.offerings(general).length === 0 ? [partner] : [];
   return orgs.filter((org) => org !== SELF && meshView.offerings(borrowedName(general, org)).every(({ own }) => own));
 }

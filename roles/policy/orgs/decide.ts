@@ -57,6 +57,13 @@ export function isSharedWith(policy: Policy, org: string, general: string): bool
   return policy.get(org)?.share.some(({ generals }) => generals?.includes(general) ?? true) === true;
 }
 
+/** Whether every rule that shares events with this general of another org publishes its findings. */
+export function isAlwaysPublished(policy: Policy, org: string, general: string): boolean {
+  return (
+    policy.get(org)?.share.every(({ generals, publish }) => publish || generals?.includes(general) === false) === true
+  );
+}
+
 /** Whether any rule accepts offers of another org for this general. */
 export function isAcceptedFrom(policy: Policy, org: string, general: string): boolean {
   return policy.get(org)?.accept.some(({ generals }) => generals.includes(general)) === true;

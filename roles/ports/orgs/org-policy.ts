@@ -71,6 +71,8 @@ export interface OrgPolicy {
    */
   isShared(org: string, general: string): boolean;
   isAccepted(org: string, general: string): boolean;
+  /** Whether every rule that shares events with this general of another org has `publish`. */
+  isAlwaysPublished(org: string, general: string): boolean;
   quotaOf(org: string): OrgQuota;
   /** Calls `listener` after a valid change of the file. */
   onChange(listener: () => void): void;

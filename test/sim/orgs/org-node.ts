@@ -134,7 +134,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
           roster,
           dispatcher,
           capabilities: CAPABILITIES,
-          isShared: (to, general, event) => policy.share(to, general, event).allowed,
+          share: (to, general, event) => policy.share(to, general, event),
         },
       )
     : undefined;

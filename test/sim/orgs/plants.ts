@@ -49,6 +49,7 @@ export function plantedPolicy(
     orgs: () => real.orgs(),
     onChange: (listener) => real.onChange(listener),
     isShared: (org, general) => real.isShared(org, general),
+    isAlwaysPublished: (org, general) => real.isAlwaysPublished(org, general),
     isAccepted: (org, general) => real.isAccepted(org, general),
     accept: (org, offer) => real.accept(org, offer),
     share: (org, general, event) => {

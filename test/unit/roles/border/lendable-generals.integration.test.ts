@@ -22,6 +22,7 @@ function world() {
     policy: {
       orgs: () => orgs.map((name) => ({ name, keys: [], addresses: [] })),
       isShared: (_org, general) => general !== 'private-general',
+      isAlwaysPublished: () => false,
       onChange: (listener) => (change = listener),
     },
     runtime,

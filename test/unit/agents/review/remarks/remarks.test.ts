@@ -5,7 +5,7 @@ import type { Finding } from '../../../../../protocols/work/result.ts';
 import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
 import { FAULT, HEADS, reviewOf } from '../../../../fakes/reviews.ts';
 
-const [, SECOND] = HEADS;
+const [FIRST, SECOND, THIRD] = HEADS;
 const ID = deriveRemarkId(FAULT, reviewOf('security', []));
 const OTHER_WORDS: Finding = { ...FAULT, title: 'Timing', detail: 'Others can measure it.' };
 
@@ -113,3 +113,46 @@ test('review / remarks / text, line and fix of findings that match come from the
   const later = reviewOf('security', [severe], { head: SECOND, note: { repeats: { 0: ID } } });
   assert.deepEqual(describe(later), [[FAULT.detail, 2, undefined]]);
 });
+
+const ofOurs = (head: string, findings: Finding[], settled?: string[]): Review => {
+  const review = reviewOf('security', findings, { head, note: { repeats: { 0: ID } } });
+  return { ...review, answer: { ...review.answer, settled } };
+};
+const ofPartner = (...args: Parameters<typeof ofOurs>): Review => ({
+  ...ofOurs(...args),
+  general: 'security-general-at-globex',
+  isByPartner: true,
+});
+
+const WITH_PARTNER: readonly (readonly [title: string, reviews: readonly Review[], isSettled: boolean])[] = [
+  ['settles its own remark', [ofPartner(FIRST, [FAULT]), ofPartner(SECOND, [], [ID])], true],
+  [
+    'cannot settle what this org found too',
+    [ofOurs(FIRST, [FAULT]), ofPartner(FIRST, [FAULT]), ofPartner(SECOND, [], [ID])],
+    false,
+  ],
+  [
+    'does not reopen a remark by silence',
+    [ofPartner(FIRST, [FAULT]), ofOurs(SECOND, [], [ID]), ofPartner(THIRD, [])],
+    true,
+  ],
+  [
+    'keeps a remark open that it repeats at the same commit',
+    [ofPartner(FIRST, [FAULT]), ofPartner(SECOND, [FAULT]), ofOurs(SECOND, [], [ID])],
+    false,
+  ],
+  [
+    'does not keep it open at a later commit',
+    [ofPartner(FIRST, [FAULT]), ofPartner(SECOND, [FAULT]), ofOurs(THIRD, [], [ID])],
+    true,
+  ],
+];
+
+for (const [title, reviews, isSettled] of WITH_PARTNER) {
+  test(`review / remarks / a partner ${title}`, () => {
+    assert.deepEqual(
+      collectRemarks(reviews).map((remark) => remark.isSettled),
+      [isSettled],
+    );
+  });
+}

@@ -59,6 +59,14 @@ test('orgs / file / it answers what other parts ask', async () => {
   assert.deepEqual(policy.quotaOf('globex'), { offers: 1_000, bytes: 104_857_600 });
 });
 
+test('orgs / file / a general is always published if every rule for it says so', async () => {
+  const { policy } = await openPolicy(
+    globexWith('share: [{ generals: triage, kinds: pr_created }, { publish: true }]'),
+  );
+  assert.equal(policy.isAlwaysPublished('globex', 'security-general'), true);
+  assert.equal(policy.isAlwaysPublished('globex', 'triage-general'), false);
+});
+
 test('orgs / file / a start with a failing test is refused, with the rule that decided', async () => {
   await assert.rejects(openPolicy(FAILS), (error: unknown) => {
     assert.ok(error instanceof MeshError);

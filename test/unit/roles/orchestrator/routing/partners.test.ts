@@ -5,11 +5,17 @@ import { isSlotOfReviewer } from '../../../../../protocols/orgs/lent-work.ts';
 import type { FileRule } from '../../../../../protocols/work/route.ts';
 import {
   buildFirstDistribution,
+  type Placement,
   planPlacement,
   restoreDemands,
 } from '../../../../../roles/orchestrator/routing/distribution.ts';
 import type { MeshView } from '../../../../../roles/orchestrator/routing/mesh-view.ts';
 import type { Offering } from '../../../../../roles/orchestrator/routing/offering.ts';
+import {
+  isPublishedBy,
+  restoreOpinions,
+  separateOpinions,
+} from '../../../../../roles/orchestrator/routing/opinions.ts';
 import { createSharingCheck } from '../../../../../roles/orchestrator/routing/partners.ts';
 import { mergeRoutes, routeEvent } from '../../../../../roles/orchestrator/routing/routes.ts';
 import { eventOf, offeringOf } from '../samples.ts';
@@ -111,5 +117,73 @@ suite('orchestrator / an event that the policy keeps at home', () => {
   test('is never given to one partner because another, who may get it, is absent', () => {
     const { slots, record } = decide([{ ...ABROAD, orgs: ['globex', 'initech'] }], ['initech']);
     assert.deepEqual([slots, record.waiting.map(({ absentOrgs }) => absentOrgs)], [[], [['initech']]]);
+  });
+});
+
+suite('orchestrator / a review by a partner without `publish`', () => {
+  const INITECH = 'security-general-at-initech';
+
+  function review(rule: FileRule, offered: readonly string[], publishing: readonly string[] = []) {
+    const rules = mergeRoutes([{ name: 'r', generals: ['security'], ...rule }], { defaults: false });
+    const toContext = (names: readonly string[], full = '') => ({
+      view: {
+        org: 'acme',
+        region: 'us-east',
+        isShared: () => true,
+        offerings: (name: string) =>
+          names.includes(name) ? [offeringOf('a', name === full ? { load: 9, capacity: 9 } : {})] : [],
+        cursor: () => 0,
+      },
+      isPublished: (org: string) => publishing.includes(org),
+    });
+    const decideWith = (full?: string) => {
+      const context = { ...toContext(offered, full), subject: EVENT.subject, isReviewer: () => true };
+      const routing = routeEvent(EVENT, rules, 'triage-general');
+      const demands = separateOpinions(routing.demands, context);
+      const placement = planPlacement(demands, EVENT.subject, context.view);
+      const record = buildFirstDistribution({ event: EVENT, routing, placement, number: 1, at: 1, deadline: 2 });
+      return { record, generals: demands.map(({ general }) => general) };
+    };
+    const list = ({ slots }: Placement) =>
+      slots.map(({ slot, isSecondOpinion }) => (isSecondOpinion ? `${slot}?` : slot));
+    return {
+      slots: (full?: string) => list(decideWith(full).record),
+      planAgain: (names: readonly string[]) => {
+        const [{ record, generals }, context] = [decideWith(), toContext(names)];
+        const demands = restoreOpinions(restoreDemands(record, EVENT, rules), generals, context);
+        return list(planPlacement(demands, EVENT.subject, context.view));
+      },
+    };
+  }
+
+  test('is a second opinion beside the own general, also if a route names the partner’s general', () => {
+    assert.deepEqual(review({ orgs: ['globex'] }, [OWN, THEIRS]).slots(), [OWN, `${THEIRS}?`]);
+    assert.deepEqual(review({ generals: [THEIRS] }, [OWN, THEIRS]).slots(), [OWN, `${THEIRS}?`]);
+    assert.deepEqual(review({ orgs: ['globex'] }, [OWN, THEIRS], ['globex']).slots(), [THEIRS]);
+  });
+
+  test('is asked for only when the own general is full, if the route lists both', () => {
+    const { slots } = review({ orgs: ['self', 'globex'] }, [OWN, THEIRS]);
+    assert.deepEqual([slots(), slots(OWN)], [[OWN], [OWN, `${THEIRS}?`]]);
+  });
+
+  test('goes to one of several partners, also while the own general waits', () => {
+    const all = [THEIRS, INITECH];
+    assert.deepEqual(review({ orgs: ['globex', 'initech'] }, [OWN, ...all]).slots(), [OWN, `${THEIRS}?`]);
+    assert.deepEqual(review({ orgs: ['globex', 'initech'] }, [THEIRS], ['initech']).planAgain(all), [`${THEIRS}?`]);
+  });
+
+  test('is assumed by an owner without the policy, unless every node that forwards work publishes', () => {
+    const cards = [[], [{}], [{ published: true }, {}], [{ published: true }]] as const;
+    assert.deepEqual(
+      cards.map((offers) => isPublishedBy(undefined, offers)),
+      [false, false, false, true],
+    );
+  });
+
+  test('does not stand in when the partner appears later', () => {
+    assert.deepEqual(review({ orgs: ['globex'] }, [OWN]).planAgain([OWN, THEIRS]), [OWN, `${THEIRS}?`]);
+    assert.deepEqual(review({ orgs: ['self', 'globex'] }, []).planAgain([THEIRS]), []);
+    assert.deepEqual(review({ orgs: ['self', 'globex'] }, [], ['globex']).planAgain([THEIRS]), [THEIRS]);
   });
 });
