@@ -51,7 +51,10 @@ import { checkTriggers } from './triggers.ts';
 
 export interface DefinitionsParts {
   readonly self: Pick<NodeCard, 'peer' | 'name' | 'roles'>;
-  readonly sets: Pick<AppliedSets, 'filesOf' | 'findOwnRefusal' | 'history' | 'newest' | 'report' | 'write'>;
+  readonly sets: Pick<
+    AppliedSets,
+    'filesOf' | 'findOwnRefusal' | 'history' | 'newest' | 'refusedFilesOf' | 'report' | 'write'
+  >;
   /** Returns the nodes of the org that run or are expected back, including this one. */
   readonly loadNodes: () => Promise<readonly NodeFacts[]>;
   readonly loadLocalRoutes: () => Promise<readonly LocalRoute[]>;
@@ -225,18 +228,21 @@ function toTarget(
   };
 }
 
-/** A version that two sets share stands for the winner. @throws MeshError `not-found` */
+/**
+ * A version that two sets share stands for the winner. Only its id selects a set whose signature fails.
+ * @throws MeshError `not-found`
+ */
 function exportSet(name: string | undefined, { sets }: DefinitionsParts): ExportedSet {
   const stamps = sets.history().filter(({ state }) => state !== 'refused');
   const ordered = stamps
     .toSorted((a, b) => Number(a.state === 'lost') - Number(b.state === 'lost'))
     .map(({ stamp }) => stamp);
-  const isNamed = ({ id, version }: ExportedSet['set']) =>
-    name === undefined ||
-    name === String(version) ||
-    (name.length >= shortenSetId({ id }).length && id.startsWith(name));
-  const set = ordered.find(isNamed);
-  const files = set && sets.filesOf(set.id);
+  const hasId = ({ id }: ExportedSet['set']) =>
+    name !== undefined && name.length >= shortenSetId({ id }).length && id.startsWith(name);
+  const set =
+    ordered.find((each) => name === undefined || name === String(each.version) || hasId(each)) ??
+    sets.history().find(({ refusal, stamp }) => refusal?.reason === 'forged' && hasId(stamp))?.stamp;
+  const files = set && (sets.filesOf(set.id) ?? sets.refusedFilesOf(set.id));
   if (set !== undefined && files !== undefined) return { set, files: [...files] };
   const stored = ordered.slice(0, MAX_LISTED_SETS).map((each) => `${each.version} (${shortenSetId(each)})`);
   const fix =

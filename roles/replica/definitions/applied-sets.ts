@@ -159,6 +159,11 @@ export class AppliedSets implements AppliedDefinitions {
     return this.counts(id) ? getRow(this.#parts.tables, 'definition_files', id) : undefined;
   }
 
+  /** Returns the files of a refused set. They never run, but may be the only copy after the org was renamed. */
+  refusedFilesOf(id: string): readonly DefinitionFile[] | undefined {
+    return this.#refused.get(id) && getRow(this.#parts.tables, 'definition_files', id);
+  }
+
   /** Returns the sets that count, the winner first, and then the refused ones. */
   history(): readonly KnownSet[] {
     const [winner] = this.#ranked;

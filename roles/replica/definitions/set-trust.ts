@@ -1,5 +1,6 @@
 import { ALL_ORCHESTRATORS, type SetRefusal } from '#protocols/definitions/set-report.ts';
 import { encodeSignedFields, type SetHeader } from '#protocols/definitions/signed-set.ts';
+import { shortenSetId } from '#protocols/display/set-text.ts';
 import type { SetRevocations, SetWriter } from '../../ports/orgs/set-revocations.ts';
 import type { WriterCredentials } from '../../ports/orgs/writer-credentials.ts';
 import type { Identity } from '../../ports/runtime.ts';
@@ -25,7 +26,7 @@ export function findSetRefusal(set: SetHeader, options: SetTrustOptions, parts: 
   return {
     reason: 'forged',
     problem: 'the set is not signed by the node that it names, or was applied in another org',
-    fix: 'If you have changed node.org, run `mindmesh apply DIR` again. Otherwise find out which node recorded it, and revoke that node.',
+    fix: `If you have changed node.org, run \`mindmesh apply DIR\` again; \`mindmesh generals export DIR --set ${shortenSetId(set)}\` restores the files, which you should read first. Otherwise find out which node recorded it, and revoke that node.`,
   };
 }
 

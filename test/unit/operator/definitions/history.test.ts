@@ -6,6 +6,7 @@ import { checkDefinitions } from '../../../../operator/definitions/concerns.ts';
 import { createDefinitionsApi } from '../../../../operator/definitions/definitions.ts';
 import type { SetReport } from '../../../../protocols/definitions/set-report.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
+import type { AppliedSets } from '../../../../roles/replica/definitions/applied-sets.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';
 import { reviewerFiles, SetNodes, signSet } from '../../../fakes/set-nodes.ts';
@@ -24,12 +25,9 @@ async function losePartition() {
   return { nodes, sets, replica, runtime, disk, winner, check };
 }
 
-test('definitions / status / names a lost set until the same files are applied again', async () => {
-  const { nodes, sets, winner, check } = await losePartition();
-  const [{ problem, fix } = assert.fail('no concern')] = check();
-  assert.match(problem, /^version 1 by bob \(\w{8}\) is not in effect: it lost against version 1 by ops/);
+function createApi(sets: AppliedSets) {
   const card = cardOf('ops', { roles: ['orchestrator', 'general'] });
-  const api = createDefinitionsApi({
+  return createDefinitionsApi({
     self: card,
     sets,
     loadNodes: async () => [{ card, isLive: true, report: sets.report() }],
@@ -39,6 +37,23 @@ test('definitions / status / names a lost set until the same files are applied a
     listNarrowedReviews: () => [],
     listReplacedRoutes: () => [],
   });
+}
+
+test('definitions / status / a set from before the org got its name can be exported, but only by its id', async () => {
+  const nodes = new SetNodes();
+  const sets = await nodes.boot('ops', { from: FROM });
+  await nodes.record('ops', signSet('ops', {}, 'local'));
+  const [{ fix } = assert.fail('no report')] = sets.report().skipped ?? [];
+  const api = createApi(sets);
+  assert.deepEqual((await api.exportDefinitions({ set: /--set (\w+)/.exec(fix)?.[1] })).files, reviewerFiles('ops'));
+  for (const set of [undefined, '1']) await assert.rejects(api.exportDefinitions({ set }), { code: 'not-found' });
+});
+
+test('definitions / status / names a lost set until the same files are applied again', async () => {
+  const { nodes, sets, winner, check } = await losePartition();
+  const [{ problem, fix } = assert.fail('no concern')] = check();
+  assert.match(problem, /^version 1 by bob \(\w{8}\) is not in effect: it lost against version 1 by ops/);
+  const api = createApi(sets);
   assert.deepEqual((await api.exportDefinitions({ set: /--set (\w+)/.exec(fix)?.[1] })).files, reviewerFiles('ops2'));
   assert.equal((await api.exportDefinitions({ set: '1' })).set.id, winner.id);
   const request = { files: reviewerFiles('Ours.'), replaces: winner.id, removeReviews: false, replaceAll: false };
