@@ -11,6 +11,7 @@ import type { Config } from './config/config.ts';
 import { listToolNames } from './config/node-tools.ts';
 import { listOfferedEndpoints } from './config/offered-endpoints.ts';
 import { listEnabledWrites } from './config/sections/effects.ts';
+import { isAlone } from './config/sections/mesh.ts';
 import { listModelIds } from './models/model-plan.ts';
 import { type ComposedSandbox, composeSandbox, NO_SANDBOX } from './sandbox.ts';
 
@@ -131,6 +132,6 @@ export function logEquipment({ mesh }: Config, card: NodeCard, log: Logger): voi
   if (!card.roles.includes('general')) return;
   const { capabilities, gaps } = assessNode(card);
   log.info(formatEquipment(capabilities, true), 'capabilities');
-  if (mesh.secret === undefined && mesh.peers.length === 0) return;
+  if (isAlone(mesh)) return;
   for (const gap of gaps) log.info({ fix: NEED_FIXES[gap.need] }, describeGap(gap));
 }

@@ -20,6 +20,7 @@ import type { PeerId } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { AppliedSets } from '#roles/replica/definitions/applied-sets.ts';
 import type { ListConnected } from '#roles/replica/queries/connected-repositories.ts';
+import { listOnlyHosts } from '../names/forge-hosts.ts';
 import { checkEffects, checkProposals, planAutomations } from './automations.ts';
 import { compareDefinitions, compareFiles } from './changes.ts';
 import {
@@ -36,7 +37,7 @@ import {
   checkRoutes,
   type LocalRoute,
 } from './checks.ts';
-import { addForgeHost, listOnlyHosts } from './forge-host.ts';
+import { addForgeHost } from './forge-host.ts';
 import { checkRepositories, selectUnmatched } from './repository-checks.ts';
 import {
   describeRollout,

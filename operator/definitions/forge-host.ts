@@ -1,25 +1,12 @@
 import { type DefinitionFile, ROUTES_FILE } from '#protocols/definitions/definitions.ts';
 import { splitFrontMatter } from '#protocols/definitions/front-matter.ts';
 import { parseDefinitions } from '#protocols/definitions/parse-definitions.ts';
-import type { NodeCard } from '#protocols/presence.ts';
-import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
 import { replaceValues } from '#protocols/settings/replace-values.ts';
 import { normalizeText } from '#protocols/settings/text.ts';
-
-export type ForgeCard = Pick<NodeCard, 'asksGitHub' | 'forges'>;
 
 const REPOSITORY_KEYS = ['repositories', 'repository', 'paused'];
 /** A pattern that starts with `**` matches every host already. */
 const WITHOUT_HOST = /^(!?)(?!\*\*)([\w.*?-]+\/[\w.*?-]+)$/;
-
-/**
- * Returns the hosts of the mesh's forges; none if it also uses GitHub.
- * @param known the repositories from which the mesh has had events
- */
-export function listOnlyHosts(cards: readonly ForgeCard[], known: readonly string[]): string[] {
-  const hasGitHub = cards.some(({ asksGitHub }) => asksGitHub) || known.some((name) => !parseForgeHost(name));
-  return hasGitHub ? [] : [...new Set(cards.flatMap(({ forges = [] }) => forges))];
-}
 
 /**
  * Completes `acme/*` if there is only one host. The host goes into the text, so that a set means the same to every node

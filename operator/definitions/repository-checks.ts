@@ -4,8 +4,8 @@ import { readRepositoryName } from '#protocols/repositories/repository-pattern.t
 import { findNearest } from '#protocols/settings/nearest.ts';
 import type { FileRule } from '#protocols/work/route.ts';
 import { matchesRepository } from '#roles/text/patterns/glob.ts';
+import { type ForgeCard, findHostProblem, listOnlyHosts } from '../names/forge-hosts.ts';
 import type { PlanIssue } from './checks.ts';
-import { type ForgeCard, listOnlyHosts } from './forge-host.ts';
 
 /**
  * Finds the repository patterns of a set that would have no effect.
@@ -47,12 +47,8 @@ function describeUnmatched(
 ): PlanIssue {
   const sign = written.startsWith('!') ? '!' : '';
   const pattern = written.slice(sign.length);
-  const fullNames = listMeantHosts(pattern, known, cards).map((host) => `${sign}${host}/${pattern}`);
-  if (fullNames.length > 0) {
-    const problem = `${place} has ${written}, which would have no effect: a name without a host means GitHub`;
-    const fix = `Write ${fullNames.join(' or ')}. If you do mean GitHub, write the URL.`;
-    return { level: 'error', problem, fix };
-  }
+  const found = findHostProblem(place, written, listMeantHosts(pattern, known, cards));
+  if (found) return { level: 'error', ...found, fix: `${found.fix} If you do mean GitHub, write the URL.` };
   const nearest = findNearest(withoutHost(readRepositoryName(pattern)), known.map(withoutHost));
   const meant = known.find((name) => withoutHost(name) === nearest);
   return {

@@ -5,7 +5,7 @@ import { formatNames } from '#roles/policy/format-names.ts';
 import { KEY_SEPARATOR, type Tables } from '#roles/ports/store/tables.ts';
 import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
-import { PUBLIC_HOST, parseTypedName, type TypedName } from './typed-name.ts';
+import { guessRepository, parseTypedName, type TypedName } from './typed-name.ts';
 
 interface Resolved extends Pick<TypedName, 'host' | 'suffix' | 'isOtherPage'> {
   readonly repository: string;
@@ -86,8 +86,7 @@ export class NameResolver {
     }
     const [first] = readings;
     if (first?.host === undefined) return undefined;
-    const repository = first.host === PUBLIC_HOST ? first.path : `${first.host}/${first.path}`;
-    return { ...first, repository, isKnown: false };
+    return { ...first, repository: guessRepository(text), isKnown: false };
   }
 
   /** The names of GitHub and GitHub Enterprise Server have no host, but the keys of their ids do. */

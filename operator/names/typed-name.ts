@@ -1,3 +1,4 @@
+import { MeshError } from '#protocols/errors.ts';
 import { toForgeHost } from '#protocols/repositories/repository-name.ts';
 import { DEFAULT_FORGE } from '#roles/policy/forges/forges.ts';
 
@@ -16,7 +17,7 @@ export interface TypedName {
 }
 
 /** The host of the repositories whose names have none. */
-export const PUBLIC_HOST = toForgeHost(DEFAULT_FORGE.publicUrl);
+const PUBLIC_HOST = toForgeHost(DEFAULT_FORGE.publicUrl);
 
 const SCHEME = /^https?:\/\//i;
 /** Browsers show a URL without its scheme. An owner on Gitea may have a dot too, but only one segment follows it. */
@@ -33,6 +34,21 @@ export function parseTypedName(typed: string): readonly TypedName[] {
   if (HOST_FIRST.test(text)) return parseUrl(`https://${text}`);
   const [, path, suffix = ''] = SHORT_NAME.exec(text) ?? [];
   return path === undefined ? [] : [{ path, suffix }];
+}
+
+/**
+ * Returns the mesh's name for a repository that it does not know.
+ * @param hosts the mesh's forges, if it does not use GitHub
+ * @throws MeshError `repository-ambiguous`
+ */
+export function guessRepository(typed: string, hosts: readonly string[] = []): string {
+  const [first] = parseTypedName(typed);
+  if (first === undefined) return typed;
+  const { host, path } = first;
+  if (host !== undefined) return host === PUBLIC_HOST ? path : `${host}/${path}`;
+  const names = path.includes('/') ? hosts.map((each) => `${each}/${path}`) : [];
+  if (names.length > 1) throw new MeshError('repository-ambiguous', { name: path, candidates: names.join(', ') });
+  return names[0] ?? path;
 }
 
 /** A URL does not show where the sub-path of its server ends. */

@@ -19,7 +19,8 @@ import {
 import { reachesChat } from '#roles/policy/definitions/chat.ts';
 import type { Mesh } from '#roles/ports/mesh/links.ts';
 import { listConnections } from '#roles/replica/tables/connections.ts';
-import { addForgeHost, listOnlyHosts } from '../definitions/forge-host.ts';
+import { addForgeHost } from '../definitions/forge-host.ts';
+import { listOnlyHosts } from '../names/forge-hosts.ts';
 import { findTrialEvents, type TrialEventParts, type TriedGeneral } from './trial-events.ts';
 import { rankTrialNodes, type TrialPlacement } from './trial-nodes.ts';
 

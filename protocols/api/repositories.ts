@@ -59,7 +59,24 @@ const RepositoriesQuerySchema = z.object({
   findings: z.stringbool().optional().describe('Also count serious findings, which reads all retained reviews.'),
 });
 
+const NamesViewSchema = z.object({
+  /** The hosts with which all repository names start. Empty if the mesh uses GitHub, whose names have none. */
+  hosts: z.array(z.string()),
+  /** The mesh's name for the repository of the request. */
+  repository: z.string().optional(),
+});
+export type NamesView = z.infer<typeof NamesViewSchema>;
+
 export const REPOSITORY_ENDPOINTS = {
+  /** @throws MeshError `repository-ambiguous` */
+  names: {
+    method: 'GET',
+    path: '/v1/repositories/names',
+    summary: 'The hosts in repository names, and the full name of a repository',
+    access: 'viewer',
+    request: z.object({ repository: z.string().min(1).max(2_048).optional().describe('A short name or a URL.') }),
+    response: NamesViewSchema,
+  },
   repositories: {
     method: 'GET',
     path: '/v1/repositories',

@@ -130,6 +130,7 @@ const ROUTES: readonly RouteCase[] = [
   { path: OPERATOR_API.subjects.path, gives: [{ findings: { high: 1 } }] },
   { path: `${OPERATOR_API.subject.path}?subject=acme%2Fapp%239`, gives: { subject: 'acme/app#9' } },
   { path: `${OPERATOR_API.overview.path}?days=30`, gives: { total: { reviews: { done: 30 } } } },
+  { path: `${OPERATOR_API.names.path}?repository=acme%2Fapp`, gives: { repository: 'acme/app' } },
   { path: OPERATOR_API.usage.path, gives: { by: 'general', total: { calls: 2, costNanoUsd: 420_000 } } },
   { path: `${OPERATOR_API.usage.path}?by=model&since=2026-11-01`, gives: { by: 'model', since: '2026-11-01' } },
   { path: `${OPERATOR_API.audit.path}?subject=acme%2Fapp%239`, gives: [{ action: 'tool', subject: 'acme/app#9' }] },

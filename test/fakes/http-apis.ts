@@ -379,6 +379,7 @@ export function operatorApi(): FakeOperator {
     ...workApi(),
     ...peopleApi(),
     ...runsApi(),
+    names: async ({ repository }) => ({ hosts: [], repository }),
     usage: async ({ by, since = '2023-10-16' }) => {
       const figures = { calls: 2, promptTokens: 2_000, completionTokens: 200, costNanoUsd: 420_000 };
       return { by, since, lines: [{ name: 'security-general', ...figures }], total: figures };

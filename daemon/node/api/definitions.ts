@@ -13,9 +13,9 @@ import { hasLeft } from '#roles/replica/queries/nodes/current-members.ts';
 import { loadKnownNodes } from '#roles/replica/queries/nodes/known-nodes.ts';
 import { selectAbsentNodes } from '#roles/replica/queries/nodes/replaced-nodes.ts';
 import { appendOutcomeItems } from '#roles/replica/retention/append-outcome-items.ts';
-import { listConnections } from '#roles/replica/tables/connections.ts';
 import { parseLeadingRepository } from '#roles/replica/tables/repository-names.ts';
 import { composeListConnected } from '../forges/connected.ts';
+import { loadRepositories } from '../forges/repository-patterns.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { findRights } from '../orgs/org-nodes.ts';
 
@@ -77,10 +77,6 @@ export function addPauseToSubject(view: SubjectView, { core }: HealthParts): Sub
   const name = parseLeadingRepository(view.subject) ?? '';
   const isPaused = view.type !== 'alert' && isRepositoryPaused(core.definitions.current()?.definitions, [name]);
   return isPaused ? { ...view, isPaused } : view;
-}
-
-async function loadRepositories({ store }: HealthParts['core']): Promise<string[]> {
-  return (await listConnections(store.tables)).flatMap(([, { names }]) => names);
 }
 
 async function loadNodes(parts: HealthParts): Promise<NodeFacts[]> {

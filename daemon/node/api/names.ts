@@ -25,6 +25,7 @@ export function withResolvedNames(api: OperatorApi, tables: Tables): OperatorApi
     conversations: resolving(api.conversations),
     lessons: resolving(api.lessons),
     locks: resolving(api.locks),
+    usage: resolving(api.usage),
     approve: resolving(api.approve),
     retryReview: resolving(api.retryReview),
     subject: async (typed) => {

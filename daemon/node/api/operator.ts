@@ -10,6 +10,8 @@ import { runCommand } from '#operator/incidents/commands.ts';
 import { createIncidentsApi } from '#operator/incidents/incidents.ts';
 import { loadSubjectIncident } from '#operator/incidents/view.ts';
 import { createPartnerTextApi } from '#operator/lent-text.ts';
+import { NameResolver } from '#operator/names/name-resolver.ts';
+import { guessRepository } from '#operator/names/typed-name.ts';
 import { recordOperatorAction } from '#operator/people/operator-actions.ts';
 import { createPeopleApi } from '#operator/people/people.ts';
 import { createResultsApi } from '#operator/results/results.ts';
@@ -38,6 +40,7 @@ import { buildConfigRows } from '../config/view.ts';
 import type { Core } from '../core.ts';
 import { createInvitationPredicate } from '../forges/approvers.ts';
 import { composeListConnected } from '../forges/connected.ts';
+import { loadOnlyHosts } from '../forges/repository-patterns.ts';
 import { loadOrgHealth, loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { explainUnposted, findOwnUnposted } from '../health/unposted.ts';
@@ -125,6 +128,12 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       const dismissed = findings ? await searchDismissedPulls(sources) : undefined;
       const polls = roles.poller?.reports() ?? [];
       return loadRepositoriesView({ self: card, polls, members: core.roster.members(), unfixed, dismissed }, logs);
+    },
+    names: async ({ repository: typed }) => {
+      const hosts = await loadOnlyHosts(core);
+      if (typed === undefined) return { hosts };
+      const known = await new NameResolver(tables).find(typed);
+      return { hosts, repository: known?.repository ?? guessRepository(typed, hosts) };
     },
     routeTest: (request) => routing.test(request),
     ...results,

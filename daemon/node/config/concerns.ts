@@ -22,7 +22,6 @@ export function findSettingsConcerns(settings: Settings, offered: readonly strin
     ...checkBudgetRepositories(settings),
     ...checkUnexpandedPaths(settings),
     ...checkTools(settings),
-    ...checkForgeHosts(settings),
     ...checkCodeForges(settings),
     ...checkGiteaToken(settings),
     ...checkGiteaWebhooks(settings),
@@ -46,31 +45,6 @@ function checkBudgetRepositories({ model }: Settings): Concern[] {
   return Object.keys(model.budgets.repositories)
     .filter((name) => !isOwnerAndName(readRepositoryPattern(name)))
     .map((name) => warning(`model.budgets.repositories.${name} has no effect: it is not a valid repository name`, fix));
-}
-
-/** A name without a host means GitHub, which is easy to overlook on a node that only uses Gitea. */
-function checkForgeHosts({ gitea, github, ingest, approvals, runs, routes, model }: Settings): Concern[] {
-  const host = gitea.url && toForgeHost(gitea.url);
-  const hasGitHub = (github.app ?? github.token ?? ingest.github.secrets[0]) !== undefined;
-  const names = {
-    'approvals.always': approvals.always,
-    'approvals.autoMerge': approvals.autoMerge,
-    'approvals.waive': approvals.waive.flatMap(({ repositories }) => repositories),
-    'model.budgets.repositories': Object.keys(model.budgets.repositories),
-    routes: routes.flatMap(({ match }) => match.repository ?? []),
-    runs: runs.map(({ repository }) => repository),
-  };
-  const findProblem = (key: string, name: string): Concern[] => {
-    const pattern = readRepositoryPattern(name).replace(/^!/, '');
-    if (host === undefined || hasGitHub || pattern.startsWith('**') || name.toLowerCase().includes(host)) return [];
-    return [
-      warning(
-        `${key}: ${name} refers to GitHub, so it matches nothing on ${host}`,
-        `Change it to ${host}/${withoutHost(pattern)}.`,
-      ),
-    ];
-  };
-  return Object.entries(names).flatMap(([key, list]) => list.flatMap((name) => findProblem(key, name)));
 }
 
 function checkCodeForges({ node, alerts, gitea, github }: Settings): Concern[] {

@@ -15,6 +15,7 @@ import { findRejection } from '../../adapters/mesh/dial.ts';
 import { findSettingsConcerns } from '../config/concerns.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
+import { findPatternConcerns } from '../forges/repository-patterns.ts';
 import { pollsGitHub, servesGitHub } from '../forges/swept-hooks.ts';
 import { findPriceConcerns } from '../models/model-concerns.ts';
 import { findUnappliedConcerns } from '../org-settings/unapplied.ts';
@@ -104,6 +105,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       ...parts.findConfigMistakes(),
       ...findSettingsConcerns(loaded.settings, offered),
       ...core.orgPolicy.concerns,
+      ...(await findPatternConcerns(loaded.settings, core)),
       ...findUnappliedConcerns(orgSettings.unapplied),
     ],
     refusedPolicy: core.orgPolicy.problem,

@@ -228,6 +228,7 @@ export const LAYER_RULES: LayerRules = {
     command('commands/config/validate.ts', [
       'daemon/adapters/templates/generals.ts',
       'daemon/adapters/orgs/load-policy.ts',
+      'daemon/node/forges/repository-patterns.ts',
       'daemon/node/models/model-concerns.ts',
     ]),
     command('commands/node/mcp.ts', ['daemon/adapters/mcp/']),
@@ -247,7 +248,11 @@ export const LAYER_RULES: LayerRules = {
       'daemon/adapters/forges/github/setup/',
       'daemon/adapters/forges/github/addresses.ts',
     ]),
-    command('commands/policy/', ['daemon/adapters/orgs/']),
+    command('commands/policy/', [
+      'daemon/adapters/orgs/',
+      'daemon/node/forges/repository-patterns.ts',
+      'operator/names/',
+    ]),
     command('commands/generals/eval.ts', ['daemon/commands/offline/evaluate.ts']),
     command('commands/backup-keys.ts', ['daemon/adapters/backup/']),
     // reviewdog posts their texts as comments.

@@ -124,3 +124,8 @@ function splitAddress(value: unknown): unknown {
   if (match === null) return { peer: value };
   return { peer: match[2], addresses: match[1] === '' ? [] : [match[1]] };
 }
+
+/** Whether the node accepts no peer. */
+export function isAlone({ secret, peers }: { readonly secret?: unknown; readonly peers: readonly unknown[] }): boolean {
+  return secret === undefined && peers.length === 0;
+}

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addForgeHost, listOnlyHosts } from '../../../../operator/definitions/forge-host.ts';
+import { addForgeHost } from '../../../../operator/definitions/forge-host.ts';
+import { listOnlyHosts } from '../../../../operator/names/forge-hosts.ts';
 
 const HOST = 'git.acme.test';
 const general = (list: string) => `---\nwhen:\n  events: manual # acme/a\n  repositories: ${list}\n---\nRead acme/a.\n`;

@@ -11,6 +11,7 @@ import { loadCliConfig } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { warnAboutNetworkSettings } from '../../network.ts';
+import { loadMeshNames } from '../policy/mesh-names.ts';
 import { configValidationRendering } from './validate-view.ts';
 
 /**
@@ -34,12 +35,17 @@ export const run: CommandHandler = async (args, terminal) => {
   const skipped = generalsDir === undefined ? [] : await checkGenerals(generalsDir, config);
   warnAboutNetworkSettings(terminal);
   const { findPriceConcerns } = await import('../../../../node/models/model-concerns.ts');
+  const { checkConfiguredPatterns, checkSharedPatterns } = await import(
+    '../../../../node/forges/repository-patterns.ts'
+  );
+  const { hosts } = await loadMeshNames(settings);
   const concerns = [
     ...findPriceConcerns(config),
     ...findSettingsConcerns(settings),
+    ...checkConfiguredPatterns(settings, hosts),
     ...unclear,
     ...skipped,
-    ...(policy?.concerns ?? []),
+    ...(policy ? [...policy.concerns, ...checkSharedPatterns(policy.policy, hosts)] : []),
   ];
   const view = { valid: true, file, name, org, cluster, roles };
   await print({ ...view, ...(concerns.length > 0 && { concerns }) }, configValidationRendering, args, terminal);

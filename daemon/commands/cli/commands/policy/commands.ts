@@ -26,7 +26,7 @@ export const POLICY_COMMANDS: CommandTable = [
       { name: 'org', type: 'text', value: 'NAME', help: 'partner organisation (required)' },
       { name: 'general', type: 'text', value: 'NAME', help: 'general that would receive the event (required)' },
       { name: 'kind', type: 'text', choices: KINDS, value: 'KIND', help: 'event kind', fallback: 'pr_created' },
-      { name: 'repository', type: 'text', value: 'OWNER/NAME', help: 'repository of the event' },
+      { name: 'repository', type: 'text', value: 'OWNER/NAME', help: 'repository of the event, or its URL' },
       { name: 'private', type: 'switch', help: 'treat the repository as private' },
       { name: 'label', type: 'list', value: 'LABEL', help: 'pull request or issue label' },
       { name: 'severity', type: 'text', choices: SEVERITIES, help: 'event severity' },

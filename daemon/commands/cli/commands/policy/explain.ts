@@ -6,6 +6,7 @@ import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { resolvePolicySource } from './location.ts';
+import { loadMeshNames } from './mesh-names.ts';
 import { policyDecisionRendering } from './policy-view.ts';
 
 /** Shows what the policy decides about a hypothetical event. */
@@ -16,15 +17,17 @@ export const run: CommandHandler = async (args, terminal) => {
     org: requireOption(args, 'org'),
     general: requireOption(args, 'general'),
     kind: KindSchema.parse(getString(args, 'kind') ?? 'pr_created'),
-    repository: getString(args, 'repository') ?? '',
     labels: getList(args, 'label'),
     private: isOn(args, 'private'),
     ...(severity !== undefined && { severity: SeveritySchema.parse(severity) }),
   };
   const source = await resolvePolicySource(getString(args, 'file'), args, terminal);
   const loaded = await loadPolicy(source);
-  const decision = explainPolicy(loaded?.policy ?? new Map(), direction, question, terminal.now());
-  await print({ direction, org: question.org, ...decision }, policyDecisionRendering, args, terminal);
+  const typed = direction === 'share' ? getString(args, 'repository') : undefined;
+  const { repository } = typed ? await loadMeshNames(source.settings, typed) : {};
+  const policy = loaded?.policy ?? new Map();
+  const decision = explainPolicy(policy, direction, { ...question, repository: repository ?? '' }, terminal.now());
+  await print({ direction, org: question.org, repository, ...decision }, policyDecisionRendering, args, terminal);
   return EXIT.ok;
 };
 

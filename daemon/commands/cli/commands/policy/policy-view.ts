@@ -28,6 +28,8 @@ export const policyTestRendering: Rendering<PolicyTestView> = {
 export interface PolicyDecisionView extends PolicyExplanation {
   readonly direction: 'share' | 'accept';
   readonly org: string;
+  /** The mesh's name for the repository that was typed. */
+  readonly repository?: string;
 }
 
 export const policyDecisionRendering: Rendering<PolicyDecisionView> = {
@@ -38,7 +40,8 @@ export const policyDecisionRendering: Rendering<PolicyDecisionView> = {
     if (!allowed) return `${paint.red('denied')}: ${sanitize(reason)}\n${paint.bold('fix:')} ${sanitize(fix)}\n`;
     const approval = needsApproval === true ? ', after a person approves it' : '';
     const agent = runs === true ? ', including coding agent runs' : '';
-    const head = `${paint.green('allowed')} by ${sanitize(`orgs.${org}.${direction}, rule ${rule}`)}${agent}${approval}\n`;
+    const scope = view.repository === undefined ? '' : ` for ${sanitize(view.repository)}`;
+    const head = `${paint.green('allowed')}${scope} by ${sanitize(`orgs.${org}.${direction}, rule ${rule}`)}${agent}${approval}\n`;
     if (leaves === undefined) return head;
     const repository = code === true ? `A coding agent of ${org} may read the repository while it works.\n` : '';
     const diff =

@@ -1,10 +1,12 @@
 import { MeshError } from '#protocols/errors.ts';
 import { loadPolicy } from '../../../../adapters/orgs/load-policy.ts';
+import { checkSharedPatterns } from '../../../../node/forges/repository-patterns.ts';
 import { getString } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { resolvePolicySource } from './location.ts';
+import { loadMeshNames } from './mesh-names.ts';
 import { policyTestRendering } from './policy-view.ts';
 
 /** Validates the policy file as a node does at startup. */
@@ -15,7 +17,9 @@ export const run: CommandHandler = async (args, terminal) => {
     const fix = 'Pass the path of the policy file, or set org.policyFile.';
     throw new MeshError('policy-invalid', { file: source.file, problem: 'the file does not exist' }, { fix });
   }
-  const { policy, tests, concerns } = loaded;
+  const { policy, tests } = loaded;
+  const { hosts } = await loadMeshNames(source.settings);
+  const concerns = [...loaded.concerns, ...checkSharedPatterns(policy, hosts)];
   const view = {
     valid: true,
     file: source.file,

@@ -3,19 +3,6 @@ import { test } from 'node:test';
 import { findSettingsConcerns } from '../../../../../daemon/node/config/concerns.ts';
 import { configOf } from './loading.ts';
 
-const yaml = `gitea: { url: "https://git.example" }
-approvals:
-  always: [eli, git.example/ada.l]
-  autoMerge: [acme/*, git.example/acme/app, "https://git.example/acme/site", "*"]
-`;
-
-test('config / forge hosts / with Gitea alone, a grant without its host is named', async () => {
-  const listFixes = async (env: Record<string, string>) =>
-    findSettingsConcerns((await configOf({ yaml, env })).settings).map(({ fix }) => fix);
-  assert.deepEqual(await listFixes({}), ['Change it to git.example/eli.', 'Change it to git.example/acme/*.']);
-  assert.deepEqual(await listFixes({ GITHUB_TOKEN: 'a-token' }), []);
-});
-
 test('config / forge hosts / webhooks of Gitea without its token are named', async () => {
   const { settings } = await configOf({
     yaml: 'ingest: { gitea: { secrets: [{ env: HOOK }] } }',
