@@ -14,6 +14,7 @@ import { filterInvited } from '../../adapters/credentials/invites.ts';
 import { findRejection } from '../../adapters/mesh/dial.ts';
 import { findSettingsConcerns } from '../config/concerns.ts';
 import type { Config } from '../config/config.ts';
+import { onlyLends } from '../config/only-lends.ts';
 import type { Core } from '../core.ts';
 import { findPatternConcerns } from '../forges/repository-patterns.ts';
 import { pollsGitHub, servesGitHub } from '../forges/swept-hooks.ts';
@@ -45,6 +46,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       ({ peer }) => !core.revoked.has(peer) && mesh.foreign().every((foreign) => foreign.peer !== peer),
     ),
     joined: mesh.sources(),
+    onlyLends: onlyLends(loaded.settings),
     joinProblems: mesh.joinProblems(),
     suspectedTag: suspectTag(config, core),
     overlayProblems: core.overlay.problems(),

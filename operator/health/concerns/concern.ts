@@ -76,6 +76,8 @@ export interface ConcernFacts {
   readonly listed: readonly { readonly peer: PeerId; readonly name?: string }[];
   /** DNS names behind which peers are looked up. */
   readonly joined: readonly string[];
+  /** The node is set up to work only for partners, so it needs no aggregator. */
+  readonly onlyLends?: boolean;
   /** Why lookups and dials found no peer. */
   readonly joinProblems?: readonly { readonly where: string; readonly problem: string }[];
   /** The tag of the org on the tailnet, if this machine does not have it, or is not known to. */

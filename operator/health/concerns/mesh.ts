@@ -29,7 +29,7 @@ export function checkIsolation(facts: ConcernFacts): Concern[] {
       warning('mesh', `no peer was found at ${joined.join(', ')}${tried && ` (${tried})`}`, withTagAdvice(fix, facts)),
     ];
   }
-  if (listed.length > 0) return [];
+  if (listed.length > 0 || facts.onlyLends) return [];
   const missing = ROLES.filter((role) => !self.roles.includes(role));
   if (missing.length === 0) return [];
   const problem = `this node has no peers, and does not have the ${missing.length === 1 ? 'role' : 'roles'} ${missing.join(' and ')}`;

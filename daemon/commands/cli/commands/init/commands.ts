@@ -22,6 +22,11 @@ export const INIT_COMMANDS: CommandTable = [
         help: 'investigate alerts: create a secret for Alertmanager, and let generals read Kubernetes and the repositories that you name, if any',
       },
       {
+        name: 'lend',
+        type: 'switch',
+        help: 'need no repository, because the node lends its generals to partners (docs/organisations.md)',
+      },
+      {
         name: 'forge',
         type: 'text',
         choices: ['github', 'gitea'],
@@ -120,6 +125,7 @@ export const INIT_COMMANDS: CommandTable = [
       ['mindmesh init https://git.example.com/acme/app', 'Connect to Gitea or Forgejo'],
       ['mindmesh init acme/app --helm acme/values.yaml', 'Prepare an install in Kubernetes'],
       ['mindmesh init --alerts', 'Investigate alerts, without a repository'],
+      ['mindmesh init --lend --org globex', 'Lend generals to partners, without a repository'],
       ['mindmesh init --effects all', 'Also allow the mesh to open and merge pull requests'],
     ],
     load: () => import('./init.ts'),

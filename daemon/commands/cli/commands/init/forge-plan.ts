@@ -5,6 +5,7 @@ import { toSiteUrl } from '../../../../adapters/forges/github/addresses.ts';
 import { isLoopback } from '../../../../adapters/network/proxy-router.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import type { LoadedSettings } from '../../../../node/config/load.ts';
+import { onlyLends } from '../../../../node/config/only-lends.ts';
 import { listEnabledWrites } from '../../../../node/config/sections/effects.ts';
 import { MAX_POLLED_REPOSITORIES } from '../../../../node/config/sections/poll.ts';
 import { detectForge } from '../../../offline/setup.ts';
@@ -46,14 +47,15 @@ export function receivesAlerts({ ingest }: Settings): boolean {
   return ingest.alertmanager.secrets.length + ingest.grafana.secrets.length > 0;
 }
 
-/** Whether the node has a source of work: a forge or alerts. */
+/** Whether the node has a source of work: a forge, alerts or partners. */
 export function isSetUp(loaded: LoadedSettings, isService: boolean): boolean {
-  return listConnectedForges(loaded, isService).length > 0 || receivesAlerts(loaded.settings);
+  const { settings } = loaded;
+  return listConnectedForges(loaded, isService).length > 0 || receivesAlerts(settings) || onlyLends(settings);
 }
 
 /**
  * Plans the setup of the forge of the given repositories or, without any, of the connected forges. Returns no plan if this
- * run is only about alerts.
+ * run is only about alerts or partners.
  */
 export async function planForges(
   context: InitContext,
@@ -63,7 +65,8 @@ export async function planForges(
   const { args } = context;
   const known = connected.filter((forge) => forge === (getString(args, 'forge') ?? forge));
   const isAboutForge = FORGE_OPTIONS.some((option) => getList(args, option).length > 0);
-  if (!isAboutForge && (isOn(args, 'alerts') || (connected.length === 0 && receivesAlerts(settings)))) return [];
+  const hasOtherWork = connected.length === 0 && (receivesAlerts(settings) || onlyLends(settings));
+  if (!isAboutForge && (isOn(args, 'alerts') || isOn(args, 'lend') || hasOtherWork)) return [];
   if (getList(args, 'repository').length > 0 || known.length === 0) {
     const target = await askTarget(context, settings, connected, !isAboutForge);
     return target ? [await planDelivery(context, settings, target)] : [];

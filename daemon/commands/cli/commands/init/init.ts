@@ -3,6 +3,7 @@ import { formatDuration, parseDuration } from '#protocols/settings/units.ts';
 import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import { readFlags } from '../../../../node/config/flags.ts';
+import { onlyLends } from '../../../../node/config/only-lends.ts';
 import { resolveArgPath } from '../../../../node/config/paths.ts';
 import { listEnabledWrites } from '../../../../node/config/sections/effects.ts';
 import { MAX_POLLED_REPOSITORIES } from '../../../../node/config/sections/poll.ts';
@@ -39,6 +40,7 @@ import {
   toMeshNames,
 } from './forge-plan.ts';
 import { connectApp } from './github-app.ts';
+import { restoreAggregator, setUpLender } from './lend.ts';
 import { setUpModel } from './model.ts';
 import { NodeFiles } from './node-files.ts';
 import { optInToOwnSets } from './opt-in.ts';
@@ -56,6 +58,8 @@ export const run: CommandHandler = async (args, terminal) => {
   const piped = SECRET_OPTIONS.filter((option) => getString(args, option) === '-').map((option) => `--${option}`);
   if (piped.length > 1 && !terminal.stdin.isTTY)
     throw usageError(`only one of ${piped.join(' and ')} can read standard input`);
+  if (isOn(args, 'lend') && (args.helm ?? args.bootstrap) !== undefined)
+    throw usageError('--lend sets up a single node: for a cluster, see docs/organisations.md#in-kubernetes');
   useNetwork(terminal);
   const interruption = new AbortController();
   const { signal } = interruption;
@@ -88,7 +92,10 @@ async function setUp(context: InitContext): Promise<void> {
   const connected = listConnectedForges(loaded, files.service !== undefined);
   const wanted = await planForges(context, loaded.settings, connected);
   const isFirstRun = !isSetUp(loaded, files.service !== undefined);
-  const isOnlyAlerts = wanted.length + connected.length === 0;
+  const lacksForge = wanted.length + connected.length === 0;
+  const wasLender = connected.length === 0 && onlyLends(loaded.settings);
+  const isLender = lacksForge && !isOn(args, 'alerts') && (wasLender || (isFirstRun && isOn(args, 'lend')));
+  const isOnlyAlerts = lacksForge && !isLender;
   const addsAlerts = isOn(args, 'alerts') || (isOnlyAlerts && isFirstRun);
   const effects = wanted.length > 0 ? await chooseEffects(context, loaded.settings, connected.length > 0) : undefined;
   // Model flags are saved only after the model has responded.
@@ -101,6 +108,8 @@ async function setUp(context: InitContext): Promise<void> {
   const adopted = await setUpModel(context, !isFirstRun, isOnlyAlerts);
   const plans: ForgePlan[] = [];
   try {
+    if (isLender) await setUpLender(context, loaded.settings);
+    else if (wasLender) await restoreAggregator(context, loaded.settings);
     if (effects) for (const plan of wanted) plans.push(await connectForge(context, plan, effects));
     if (addsAlerts) await setUpAlerts(context, isFirstRun);
     if (addsAlerts || (receivesAlerts(loaded.settings) && getList(args, 'repository').length > 0))

@@ -4,7 +4,7 @@ import { isSetUp } from './forge-plan.ts';
 
 /**
  * Lets a new node run the sets that are applied on it. The entry is its peer id, so this creates its key. Writes nothing
- * until a forge or alerts are set up.
+ * until the node has a source of work.
  */
 export async function optInToOwnSets({ files, checklist }: InitContext): Promise<void> {
   try {

@@ -135,7 +135,7 @@ function toArguments(option: string, answer: string): string[] {
 function noTerminalError(option: string, text: string): MeshError {
   const fix =
     option === 'repository'
-      ? 'Run `mindmesh init OWNER/NAME`, or pass --alerts to set up only alerts.'
+      ? 'Run `mindmesh init OWNER/NAME`, or pass --alerts to set up only alerts, or --lend to work only for partners.'
       : `Pass --${option}.`;
   return new MeshError('usage', { problem: `cannot prompt without a terminal: ${text}` }, { fix });
 }

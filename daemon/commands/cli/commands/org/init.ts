@@ -11,7 +11,7 @@ import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';
 import { createFolder, isOrgFolder } from './folder.ts';
-import { loadOrgContext, parseKeyLifetime, warnOfOrgMismatch } from './location.ts';
+import { listBorderAddresses, loadOrgContext, parseKeyLifetime, warnOfOrgMismatch } from './location.ts';
 import { orgKeysRendering } from './org-view.ts';
 
 /** Creates the keys of an org. Existing keys are never replaced; another call with the same folder shows them again. */
@@ -39,7 +39,12 @@ export const run: CommandHandler = async (args, terminal) => {
   // After the keys: a folder without keys counts as a clone, so an interrupted call could not be repeated.
   if (home !== undefined) await createFolder(home, org);
   const isOnNode = created.rootFile.startsWith(settings.node.dataDir + sep);
-  await print({ ...created, ...(isOnNode && { isOnNode }) }, orgKeysRendering, args, terminal);
+  await print(
+    { ...created, addresses: listBorderAddresses(settings), ...(isOnNode && { isOnNode }) },
+    orgKeysRendering,
+    args,
+    terminal,
+  );
   // In `settings`, the operand counts as the flag --org. An invalid node.org must not fail a command that has succeeded.
   const configured = await loadOrgContext({ ...args, org: undefined }, terminal).catch(() => undefined);
   if (configured) warnOfOrgMismatch(org, created.issuerFile, configured.settings, terminal);

@@ -28,6 +28,11 @@ export async function loadOrgContext(args: Args, terminal: Terminal): Promise<Or
   return { dir, issuerFile: join(dir, ORG_FILES.issuer), settings, now };
 }
 
+/** Returns the addresses at which partners reach this node, with placeholders for the parts that it cannot know. */
+export function listBorderAddresses({ border: { announce, port } }: Settings): string[] {
+  return announce.length > 0 ? announce.map((each) => `${each.host}:${each.port}`) : [`HOST:${port || 'PORT'}`];
+}
+
 /** A shorter key would be reported as expiring for most of its life. */
 const MIN_KEY_TTL_MS = 30 * DAY_MS;
 

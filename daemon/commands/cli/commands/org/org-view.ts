@@ -1,5 +1,4 @@
 import { joinShellWords } from '#lib/shell-words.ts';
-import { BORDER_PORT } from '#protocols/orgs/border.ts';
 import type { OrgKeys } from '../../../../adapters/credentials/org-folder.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Rendering } from '../../output/rendering.ts';
@@ -7,6 +6,8 @@ import { sanitize } from '../../output/sanitize.ts';
 import { type Abilities, renderAbilities } from './abilities-view.ts';
 
 export interface OrgKeysView extends OrgKeys {
+  /** For the `orgs.yaml` of partners. */
+  readonly addresses: readonly string[];
   /** The root key is in the data directory of a node. */
   readonly isOnNode?: boolean;
   /** The previous issuing key, if it can still be misused. */
@@ -15,7 +16,7 @@ export interface OrgKeysView extends OrgKeys {
 
 export const orgKeysRendering: Rendering<OrgKeysView> = {
   names: ({ key }) => [key],
-  table: ({ org, network, key, rootFile, issuerFile, issuer, issuerEnds, isOnNode, replaced }, display) =>
+  table: ({ org, network, key, rootFile, issuerFile, issuer, issuerEnds, addresses, isOnNode, replaced }, display) =>
     [
       renderFacts(
         [
@@ -36,7 +37,7 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
         ? `\nA copy of the old issuing key can be misused until ${new Date(replaced.ends).toISOString()}. To revoke it, give all issuers the new key, and wait a day for the nodes to renew. Its own revocations end with it, so append their ids to this command (docs/credentials.md#revoke-the-old-key):\n  ${sanitize(joinShellWords(['mindmesh', 'org', 'revoke', '--dir', replaced.dir, '--', replaced.id]))}\n`
         : '',
       '\nPartners add this to their orgs.yaml:\n',
-      `  orgs:\n    ${sanitize(org)}:\n      keys: [${sanitize(key)}]\n      network: ${sanitize(network)}\n      addresses: [HOST:${BORDER_PORT}]\n`,
+      `  orgs:\n    ${sanitize(org)}:\n      keys: [${sanitize(key)}]\n      network: ${sanitize(network)}\n      addresses: [${sanitize(addresses.join(', '))}]\n`,
     ].join(''),
 };
 
