@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { EventLine, ExplainView } from '../../protocols/api/operator.ts';
 import type { PartnersView } from '../../protocols/api/partners.ts';
 import type { ApprovalLine } from '../../protocols/api/people.ts';
-import { DEFECT, LOGIN } from '../e2e/review-command/rig.ts';
+import { DEFECT, LOGIN, STRICT_LOGIN } from '../e2e/review-command/rig.ts';
 import { startEnterprise } from '../support/init-rig.ts';
 import { fillIn } from './manual.ts';
 import { GUIDE, Partners } from './partner-guide.ts';
@@ -80,4 +80,14 @@ test('journey / an organisation lends a general to another', async (t) => {
   const { tokens = 0, usd = 0 } = lent.partners[0]?.lent ?? {};
   assert.ok(tokens > 0 && usd > 0);
   assert.partialDeepStrictEqual(borrowed.partners, [{ name: 'globex', borrowed: { tasks: 1, tokens, usd } }]);
+
+  const awaitCheck = (result: string) =>
+    acme.until(`the check to be a ${result}`, async () =>
+      (await viewPull(sdk, number)).checks.includes(`mindmesh: ${result}`),
+    );
+  await awaitCheck('failure');
+  await sdk.push({ branch: 'login', files: { 'src/login.ts': STRICT_LOGIN } });
+  await partners.approve();
+  await awaitCheck('success');
+  assert.match(prompts.at(-1) ?? '', /return a === b/);
 });

@@ -39,7 +39,9 @@ export class Partners {
   static async open(t: TestContext): Promise<Partners> {
     const [acme, globex] = [await openOrg(t), await openOrg(t)];
     await startModel(t, acme, () => answerWith([]));
-    const prompts = await startModel(t, globex, ({ text }) => answerWith(text.includes('a == b') ? [DEFECT] : []));
+    const prompts = await startModel(t, globex, ({ text }) =>
+      answerWith(text.includes('a == b') ? [{ ...DEFECT, severity: 'critical' }] : []),
+    );
     return new Partners(acme, globex, prompts);
   }
 
