@@ -211,6 +211,8 @@ export const PeerViewSchema = z.object({
   name: z.string(),
   /** The node admits nodes that this one has revoked. */
   missesRevocations: z.literal(true).optional(),
+  /** Credentials cannot be required until this node has one for its work. Set only with `all`. */
+  needsCredential: z.literal(true).optional(),
   /** The applied set that the node runs. Absent if it has no presence. */
   definitions: SetReportSchema.optional(),
   org: z.string(),

@@ -141,6 +141,9 @@ export class OrgPods {
     }
     const elsewhere = renamed(general, this.elsewhere);
     elsewhere.spec.template.spec.serviceAccountName = 'default';
+    // The Pods that the issuer refuses have only the secret, which would prevent every invite.
+    find('ConfigMap', { ...this.orchestrator, name: 'mindmesh' }).data['mindmesh.yaml'] +=
+      '\norg: { requireCredentials: false }\n';
     const config = { ...this.elsewhere, name: 'mindmesh' };
     const items = [
       ...objects.filter(({ kind }) => !['Deployment', 'HorizontalPodAutoscaler', 'Namespace'].includes(kind)),

@@ -99,7 +99,7 @@ describe('e2e / exposed', { timeout: 120_000 }, () => {
     await issuer.start();
     assert.match(
       await issuer.text('org', 'invite', '--roles', 'general'),
-      /not required yet.*to\s+plain,.*org\s+nodes/s,
+      /could claim any role.*: plain\n.*org invite --roles general --cluster local` for plain/,
     );
 
     assert.equal((await issuer.cli('org', 'revoke', 'plain')).code, 0);

@@ -60,4 +60,12 @@ test('e2e / invites / the issuer may take on another role at once', async (t) =>
 test('e2e / invites / `org.requireCredentials: false` prevents the requirement', async (t) => {
   const { home } = await inviteGeneral(t, { requireCredentials: false });
   assert.equal(await isRequired(home), false);
+  const warning = /this invite limits nothing/;
+  assert.match(await home.text('org', 'invite', '--roles', 'general'), warning);
+  await home.configure({});
+  assert.match(await home.text('org', 'invite', '--roles', 'general'), warning, 'the running node decides');
+  await home.stop();
+  assert.doesNotMatch(await home.text('org', 'invite', '--roles', 'general'), warning);
+  await home.configure({ org: { requireCredentials: false } });
+  assert.match(await home.text('org', 'invite', '--roles', 'general'), warning);
 });

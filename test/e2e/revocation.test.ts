@@ -18,9 +18,9 @@ async function issuerOf(t: TestContext, roles: readonly string[]): Promise<OrgNo
   return issuer;
 }
 
-async function invite(issuer: OrgNode, node: OrgNode, roles = 'general,aggregator'): Promise<void> {
+async function invite(issuer: OrgNode, node: OrgNode): Promise<void> {
   const url = `http://127.0.0.1:${issuer.ports.api}/enrol`;
-  const line = await issuer.text('org', 'invite', '--roles', roles, '--url', url, '-o', 'name');
+  const line = (await issuer.cli('org', 'invite', '--roles', 'general,aggregator', '--url', url, '-o', 'name')).out;
   assert.equal((await node.cli('join', line.trim())).code, 0);
 }
 
@@ -128,7 +128,7 @@ test('e2e / revocation / the set of a revoked orchestrator stays in effect, and 
   };
   await writer.start();
   await assert.rejects(apply(writer), /that node has no credential/);
-  await invite(issuer, writer, 'orchestrator');
+  await issuer.invite(writer, '--roles', 'orchestrator', '--cluster', 'local');
   await waitFor('it has a credential', () => writer.core.definitions.findOwnRefusal() === undefined);
   const stamp = await apply(writer);
   await waitFor('the set has arrived', () => issuer.core.definitions.current()?.stamp.id === stamp.id);

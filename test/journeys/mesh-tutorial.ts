@@ -16,7 +16,9 @@ const ANSWER = 'Hello ada. Please read INSTALL.md.';
 const TAKEOVER_MS = LEASE_MS + 25_000;
 
 /** The shell in which the reader types for each node. On one machine, they are all the same. */
-export type Shells = Readonly<Record<'orchestrator-1' | 'aggregator' | 'worker-1' | 'worker-2', Shell>>;
+export type Shells = Readonly<
+  Record<'orchestrator-1' | 'orchestrator-2' | 'aggregator' | 'worker-1' | 'worker-2', Shell>
+>;
 
 export interface MeshTutorial {
   readonly tutorial: Tutorial;
@@ -56,6 +58,8 @@ export async function followSteps({ tutorial, shells, servicePort }: MeshTutoria
   await awaitOutput(tutorial.take('mindmesh routes'), ROUTES);
   await awaitOutput(tutorial.take('explain github:discussion-1'), EXPLAIN);
 
+  await inviteRunningNodes(tutorial.take('org init'), shells);
+
   // An invited node takes the tasks that a full node cannot accept.
   const [, invite = ''] = /mindmesh join (\S+)/.exec(await home.type(tutorial.take('org invite'))) ?? [];
   const joining = fillIn(tutorial.take('mindmesh join'), { 8000: String(servicePort), INVITE: invite });
@@ -94,6 +98,16 @@ export async function followSteps({ tutorial, shells, servicePort }: MeshTutoria
   await terminal.until('the warning to end', async () => (await client.status()).concerns.length === 0);
   const cleanUp = tutorial.take('xargs kill');
   for (const shell of new Set(Object.values(shells))) await shell.type(`${cleanUp}\nwait`);
+}
+
+/** On separate machines, the reader carries each invite to its node. */
+async function inviteRunningNodes(block: string, shells: Shells): Promise<void> {
+  const home = shells['orchestrator-1'];
+  if (shells.aggregator === home) return void (await home.type(block));
+  const joins = /^mindmesh join --data-dir (\S+) "\$\((.+)\)"$/gm;
+  await home.type(block.replaceAll(joins, ''));
+  for (const [, name, command = ''] of block.matchAll(joins))
+    await shells[name as keyof Shells].type(`mindmesh join ${(await home.type(command)).trim()}`);
 }
 
 /** A stopped service keeps tasks running for as long as the journey needs, however slow the machine is. */

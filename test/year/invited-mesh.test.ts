@@ -18,6 +18,8 @@ const asleep = await OrgNode.create({ after }, 'asleep', sections);
 /** It has only the mesh secret. */
 const plain = await OrgNode.create({ after }, 'plain', sections);
 const guests = [invited, asleep, plain];
+/** The options that `org nodes` shows for an existing general. */
+const EXISTING = ['--roles', 'general', '--cluster', 'local'];
 
 const listPeers = (node: OrgNode): Promise<PeerView[]> => node.json('peers');
 const isRequired = async (node: OrgNode) => (await listPeers(node)).some(({ credential }) => credential?.required);
@@ -50,7 +52,8 @@ describe('year / an invited mesh', () => {
     await Promise.all([asleep, plain].map(stop));
     await start(home, CURRENT);
     // Each join makes the issuer check at once.
-    await home.invite(invited, '--roles', 'general');
+    await home.invite(invited, ...EXISTING);
+    assert.match(await home.text('org', 'invite', '--roles', 'general'), /could claim any role.*: plain\n/);
     assert.equal(await isRequired(home), false);
     assert.match(await home.text('org', 'nodes'), /plain: run this on an issuer/);
     await start(plain, RELEASED);
@@ -61,15 +64,16 @@ describe('year / an invited mesh', () => {
     await invited.configure({ ...sections, node: { roles: ['general', 'aggregator'] } });
     await start(invited, RELEASED);
     await waitFor('its role', async () => /invited .*role aggregator/.test(await home.text('org', 'nodes')), WAIT_MS);
-    await home.invite(plain, '--roles', 'general');
+    const { invite } = await home.json('org', 'invite', ...EXISTING);
+    await home.invite(plain, ...EXISTING);
     await waitFor('the credential', async () => /plain .*valid until/.test(await home.text('org', 'nodes')), WAIT_MS);
-    await home.invite(asleep, '--roles', 'general');
+    assert.equal((await asleep.json('join', invite)).isNew, true);
     assert.match(await home.text('org', 'nodes'), /Credentials are not required/);
     await assertConnected(invited, plain);
   });
 
   test('credentials are required when they match, and nodes of both versions stay or return', async () => {
-    await home.invite(invited, '--roles', 'general,aggregator');
+    await home.invite(invited, '--roles', 'general,aggregator', '--cluster', 'local');
     await waitFor('the requirement', () => isRequired(home), WAIT_MS);
     await start(invited, CURRENT);
     await start(asleep, RELEASED);

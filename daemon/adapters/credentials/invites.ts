@@ -70,17 +70,21 @@ export async function findInvite(
 /**
  * Redeems an invite for one node, durably before anything is signed. Idempotent for that node, in case the response was
  * lost. Returns undefined on success.
+ * @param admit runs only for an invite that the node may use, which stays unused if it throws
  */
 export async function redeemInvite(
   dir: string,
   { token, exp }: Invite,
   { peer, now }: { readonly peer: PeerId; readonly now: number },
+  admit: () => Promise<void>,
 ): Promise<InviteRefusal | undefined> {
   const usedFile = join(dir, 'invites', deriveInviteId(token) + USED_SUFFIX);
   const readHolder = async () => (await readJson(usedFile, RedemptionSchema))?.peer;
   const isExpired = now > exp;
+  const earlier = await readHolder();
+  if (!isExpired && (earlier ?? peer) === peer) await admit();
   // Whoever has a used invite can repeat the request, which must not cause a write each time.
-  if (!isExpired && (await readHolder()) === undefined) await createFileAtomic(usedFile, JSON.stringify({ peer }));
+  if (!isExpired && earlier === undefined) await createFileAtomic(usedFile, JSON.stringify({ peer }));
   const holder = await readHolder();
   if (holder !== undefined && holder !== peer) return { reason: 'used', holder };
   return isExpired ? { reason: 'expired' } : undefined;

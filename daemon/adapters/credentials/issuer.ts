@@ -78,6 +78,8 @@ export interface IssuerParts extends RenewalParts {
   readonly record: CredentialRecord;
   readonly runtime: Pick<Runtime, 'wall' | 'monotonic' | 'log'>;
   readonly refusedJoins: Pick<RefusedJoins, 'add' | 'resolve'>;
+  /** Decides whether a node with a valid invite may join now. @throws MeshError `enrolment-refused` */
+  readonly admit?: (peer: PeerId) => Promise<void>;
   readonly welcome: () => Welcome | Promise<Welcome>;
   /** Returns undefined if Pods need invites like other nodes. */
   readonly pods?: () => Promise<PodReview | undefined>;
@@ -188,10 +190,15 @@ export class Issuer {
     const { refusedJoins, runtime } = this.#parts;
     const { roles, cluster } = invite;
     const id = deriveInviteId(invite.token);
+    const admit = async () => {
+      await this.#parts.admit?.(peer).catch((error: unknown) => {
+        throw this.#logged(peer, error);
+      });
+    };
     // The invite stays unused, so that the machine can join with it as a new node.
     const refusal: InviteRefusal | undefined = isRevoked
       ? { reason: 'revoked' }
-      : await redeemInvite(this.#options.dir, invite, { peer, now: this.#now() });
+      : await redeemInvite(this.#options.dir, invite, { peer, now: this.#now() }, admit);
     if (refusal === undefined) {
       runtime.log.info({ peer, roles, cluster }, 'a node joined with an invite');
       return refusedJoins.resolve(id, peer);

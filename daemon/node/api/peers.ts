@@ -17,6 +17,7 @@ import type { Core } from '../core.ts';
 import { loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { collectRevocationFacts, describeCredential, listLoggedNodes } from '../orgs/org-nodes.ts';
+import { listAwaitedNodes } from '../orgs/required-credentials.ts';
 
 /** Lists the nodes of the mesh and how this one reaches them. */
 export function composePeers(parts: HealthParts): Pick<OperatorApi, 'peers' | 'ping' | 'forgetNode'> {
@@ -79,6 +80,7 @@ async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerVie
   const missing = new Set(
     roster.members().flatMap((member) => (isMissingRevocations(member, facts) ? [member.peer] : [])),
   );
+  const awaited = new Set((isAll ? await listAwaitedNodes(core) : []).map(({ peer }) => peer));
   return views.map((view) => {
     const credential = describeCredential(core, cards.get(view.peer) ?? core.card);
     return {
@@ -86,6 +88,7 @@ async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerVie
       ...(credential && { credential }),
       ...(revoked.has(view.peer) && { state: 'banned' }),
       ...(!view.self && missing.has(view.peer) && { missesRevocations: true }),
+      ...(awaited.has(view.peer) && { needsCredential: true }),
     };
   });
 }

@@ -47,7 +47,6 @@ export function composeEnrolment(config: Config, core: Core, refusedJoins: Refus
   const { membership, record, runtime, orgPeers } = core;
   const getSecret = createSecretSource(config, core);
   const welcome = async (): Promise<Welcome> => {
-    await requireBeforeJoin(config, core);
     return { network: mesh.network, peers: listAddresses(core), exposed: mesh.expose, secret: await getSecret() };
   };
   let pods: PodReview | undefined;
@@ -58,6 +57,7 @@ export function composeEnrolment(config: Config, core: Core, refusedJoins: Refus
       record,
       runtime,
       refusedJoins,
+      admit: (peer) => requireBeforeJoin(config, core, peer),
       welcome,
       pods: async () => {
         pods ??= await createPodReview(config);

@@ -6,6 +6,7 @@ import { timestamp } from '#protocols/time.ts';
 import { loadKnownNodes } from '#roles/replica/queries/nodes/known-nodes.ts';
 import { findReplacedNodes } from '#roles/replica/queries/nodes/replaced-nodes.ts';
 import type { CredentialRequirement } from '#roles/replica/tables/writers.ts';
+import { describeAwaitedNodes } from '../../adapters/credentials/awaited-nodes.ts';
 import { hasRedeemedInvite } from '../../adapters/credentials/invites.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
@@ -65,15 +66,35 @@ export function createRequireCredentialsStep(config: Config, core: Core): Lifecy
 }
 
 /**
- * Requires credentials, if possible, before an invited node gets the mesh secret. Otherwise that node could connect
- * with a role that it was not given, and so prevent the requirement.
+ * Requires credentials before a new node gets the mesh secret, with which it could otherwise claim any role. An existing
+ * node has the secret already, and gets its credential by an invite too.
+ * @throws MeshError `enrolment-refused`
  */
-export async function requireBeforeJoin(config: Config, core: Core): Promise<void> {
+export async function requireBeforeJoin(config: Config, core: Core, applicant: PeerId): Promise<void> {
   const { replica, runtime, isReady } = core;
-  if (replica.writers.requirement !== undefined || !(await isWanted(config))) return;
+  if (replica.writers.requirement !== undefined || config.org.requireCredentials === false) return;
   for (let attempt = 0; attempt < ISSUER_WAIT.attempts && !(isReady() && isIssuer(core)); attempt++)
     await new Promise<void>((resolve) => runtime.after(ISSUER_WAIT.intervalMs, resolve));
-  if (replica.writers.requirement === undefined) await tryRequireCredentials(core);
+  const unmet = replica.writers.requirement === undefined ? await tryRequireCredentials(core) : undefined;
+  if (unmet === undefined || (await listExpectedNodes(core)).some(({ peer }) => peer === applicant)) return;
+  const awaited = await listAwaitedNodes(core);
+  const { problem, fix } =
+    awaited.length > 0
+      ? describeAwaitedNodes(awaited)
+      : {
+          problem: `a new node could claim any role, because the issuer cannot require credentials yet (it reports: ${unmet})`,
+          fix: 'Run `mindmesh status` on the issuer, and fix what it reports. Then repeat this command.',
+        };
+  throw new MeshError('enrolment-refused', { problem }, { fix: `${fix} This attempt did not use the invite up.` });
+}
+
+/** Returns the other nodes whose credentials the requirement waits for. An issuer gives itself one. */
+export async function listAwaitedNodes(core: Core): Promise<NodeCard[]> {
+  if (core.replica.writers.requirement !== undefined) return [];
+  return (await listExpectedNodes(core)).filter((node) => {
+    const credential = describeCredential(core, node);
+    return node.peer !== core.card.peer && (credential === undefined || credential.problem !== undefined);
+  });
 }
 
 /** An invite limits a node only where credentials are required, and an exposed mesh exists for invites. */

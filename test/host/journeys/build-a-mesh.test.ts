@@ -10,7 +10,13 @@ test('journey / build a mesh on one machine', { timeout: 300_000 }, async (t) =>
   const tutorial = openTutorial('build-a-mesh', { without: '## 7. Move to a tailnet' });
   const terminal = await Terminal.open(t);
   const shell = new Shell(terminal);
-  const shells = { 'orchestrator-1': shell, aggregator: shell, 'worker-1': shell, 'worker-2': shell };
+  const shells = {
+    'orchestrator-1': shell,
+    'orchestrator-2': shell,
+    aggregator: shell,
+    'worker-1': shell,
+    'worker-2': shell,
+  };
   const mesh = { tutorial, shells, servicePort: await pickPort() };
   const meshPort = { 7946: String(terminal.ports.mesh) };
 

@@ -110,7 +110,7 @@ export const ORG_COMMANDS: CommandTable = [
     name: 'org invite',
     summary: 'Create an invite for one new node',
     about:
-      'Run this on a node that has the issuing key and the orchestrator role. The new node receives mesh.secret, encrypted with the invite. A single node generates that secret if it has none. With mesh.expose, an invite for the generals of another cluster also prints the commands that install them in Kubernetes, and --generals defaults to triage. There, --cluster defaults to the cluster of this node. See docs/clusters.md.',
+      'Run this on a node that has the issuing key and the orchestrator role. The new node receives mesh.secret, encrypted with the invite. A single node generates that secret if it has none. While an existing node has no credential, only the invites that `mindmesh org nodes` shows can be created. With mesh.expose, an invite for the generals of another cluster also prints the commands that install them in Kubernetes, and --generals defaults to triage. There, --cluster defaults to the cluster of this node. See docs/clusters.md.',
     options: [
       ...GRANT_OPTIONS,
       { name: 'ttl', type: 'text', value: 'TIME', help: 'lifetime of the invite', fallback: '1h' },

@@ -1,9 +1,8 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { DEFAULT_ASKED_GENERAL } from '#protocols/api/ask.ts';
-import { NODE_REVOKED, type PeerView } from '#protocols/api/operator.ts';
-import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { PeerView } from '#protocols/api/operator.ts';
+import { hasCode } from '#protocols/errors.ts';
 import { computeKeyId } from '#protocols/orgs/credential.ts';
 import { ENROLMENT_PATH, toEnrolmentPort } from '#protocols/orgs/enrolment.ts';
 import { parseDuration } from '#protocols/settings/units.ts';
@@ -16,14 +15,10 @@ import { OperatorClient } from '../../client/client.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { parseFormat, print } from '../../format.ts';
-import type { Terminal } from '../../terminal.ts';
 import { buildInstallCommands } from './install-commands.ts';
+import { findInvitees } from './invite-limits.ts';
 import { loadOrgContext, parseRights, warnOfOrgMismatch } from './location.ts';
 import { inviteRendering } from './org-view.ts';
-
-/** An issuer checks every 10 seconds, and after a restart it must replicate first. */
-const REQUIREMENT_TIMEOUT_MS = 60_000;
-const POLL_MS = 1_000;
 
 const AddressSchema = z.object({ host: z.string(), port: z.int() });
 
@@ -31,6 +26,20 @@ const UNLISTED_WARNING = `
 warning: this mesh has no secret, so its nodes refuse the new node until they list it.
   fix: Add the peer id that \`mindmesh join\` prints to mesh.peers on every node, and restart them. Or set the same mesh.secret on all nodes, and restart them before you use the invite.
 `;
+
+const UNLIMITED_WARNING = `
+warning: this invite limits nothing, because org.requireCredentials is false: the new node can claim any role.
+  fix: Remove that setting on every issuer, and restart them. Then run \`mindmesh org nodes\`.
+`;
+
+/** What the issuer runs with. Its flags and variables may differ from those of this command. */
+interface IssuerState {
+  /** The port is 0 if there is no fixed one: the new node renews its credential there, also after a restart. */
+  readonly address: z.infer<typeof AddressSchema>;
+  readonly limitsNothing: boolean;
+  /** Absent while the issuer is stopped. */
+  readonly nodes?: readonly PeerView[];
+}
 
 /** Writes an invite where the running issuer finds it. */
 export const run: CommandHandler = async (args, terminal) => {
@@ -42,8 +51,11 @@ export const run: CommandHandler = async (args, terminal) => {
   if (ms === undefined) throw usageError(`--ttl takes a duration like 30m or 1h, not ${ttl}`);
   const { dir, issuerFile, settings, now } = await loadOrgContext(args, terminal);
   const { org, keys } = await loadValidIssuer(dir, issuerFile, now);
-  const url = parseIssuerUrl(getString(args, 'url') ?? (await resolveIssuerUrl(settings)));
-  const nodes = settings.mesh.expose && (await awaitCredentialsRequired(settings, terminal));
+  const issuer = await inspectIssuer(settings);
+  const url = parseIssuerUrl(getString(args, 'url') ?? resolveIssuerUrl(settings, issuer.address));
+  const named = getString(args, 'cluster') === undefined ? undefined : given;
+  const onlyFor = issuer.nodes && !issuer.limitsNothing ? await findInvitees(named, settings, terminal) : undefined;
+  const nodes = settings.mesh.expose && !onlyFor ? issuer.nodes : undefined;
   // Without mesh.expose, the default cluster is `local`.
   const cluster = getString(args, 'cluster') ?? (nodes ? settings.node.cluster : given.cluster);
   const isForGenerals = given.roles.every((role) => role === 'general');
@@ -56,7 +68,13 @@ export const run: CommandHandler = async (args, terminal) => {
   const invite = formatInvite({ url, token, root: computeKeyId(keys[0] ?? '') });
   const install = addsCluster && buildInstallCommands({ org, cluster, invite }, settings.jobs.image);
   const commands = { server: `mindmesh join ${invite}`, ...install };
-  await print({ org, invite, ...rights, endsAt: terminal.now() + ms, commands }, inviteRendering, args, terminal);
+  await print(
+    { org, invite, ...rights, endsAt: terminal.now() + ms, onlyFor, commands },
+    inviteRendering,
+    args,
+    terminal,
+  );
+  if (issuer.limitsNothing) terminal.stderr.write(UNLIMITED_WARNING);
   if (nodes && isForGenerals && !addsCluster)
     terminal.stderr.write(`\nThis adds a node to the home cluster ${cluster}. For another one, pass --cluster NAME.\n`);
   if (parseFormat(args) === 'table' && getString(args, 'cluster') === undefined && cluster !== settings.node.cluster)
@@ -68,28 +86,6 @@ export const run: CommandHandler = async (args, terminal) => {
   return EXIT.ok;
 };
 
-/** Returns the nodes once credentials are required, which is when every node has a credential. */
-async function awaitCredentialsRequired({ node }: Settings, terminal: Terminal): Promise<readonly PeerView[]> {
-  const client = new OperatorClient(node.socket);
-  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-    const nodes = await client.peers({ all: true });
-    if (nodes.some(({ credential }) => credential?.required)) return nodes;
-    const lacking = nodes.filter(({ credential }) => credential?.problem && credential.problem !== NODE_REVOKED);
-    // Waiting does not give an offline node a credential.
-    if (waitedMs >= REQUIREMENT_TIMEOUT_MS || lacking.some(({ live }) => !live)) {
-      const problem = 'credentials are not required yet, so an invited node could claim any role';
-      const fix =
-        lacking.length > 0
-          ? `Give a credential to ${lacking.map(({ name }) => name).join(', ')}, or revoke what is gone for good: see \`mindmesh org nodes\`.`
-          : 'Run `mindmesh status`: this node must be ready. Its log says what the requirement waits for.';
-      throw new MeshError('usage', { problem }, { fix });
-    }
-    if (waitedMs === 0)
-      terminal.stderr.write(`Waiting up to ${REQUIREMENT_TIMEOUT_MS / 1_000} s until credentials are required…\n`);
-    await delay(POLL_MS);
-  }
-}
-
 function parseIssuerUrl(text: string): string {
   const url = /^https?:\/\/[^#]+$/.test(text) ? URL.parse(text) : null;
   if (url === null)
@@ -99,10 +95,8 @@ function parseIssuerUrl(text: string): string {
 }
 
 /** Returns the URL at which other machines reach this issuer. */
-async function resolveIssuerUrl(settings: Settings): Promise<string> {
-  const { mesh, overlay } = settings;
+function resolveIssuerUrl({ mesh, overlay }: Settings, { host: bound, port }: IssuerState['address']): string {
   if (mesh.expose !== undefined) return `http://${mesh.expose.host}:${toEnrolmentPort(mesh.expose.port)}`;
-  const { host: bound, port } = await findOrchestratorAddress(settings);
   if (port === 0) {
     throw usageError(
       'cannot determine the issuer URL, because this node is not an orchestrator with a fixed port: pass --url',
@@ -113,19 +107,23 @@ async function resolveIssuerUrl(settings: Settings): Promise<string> {
   return `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-/**
- * Prefers the settings of the running node, whose flags and variables this command does not see. The port is 0 if there
- * is no fixed one: the new node renews its credential at this address, also after the issuer has restarted.
- */
-async function findOrchestratorAddress({ node, http }: Settings): Promise<z.infer<typeof AddressSchema>> {
+/** Asks the running node, and otherwise reads its configuration. */
+async function inspectIssuer({ node, http, mesh, org }: Settings): Promise<IssuerState> {
   try {
-    const rows = await new OperatorClient(node.socket).config();
+    const client = new OperatorClient(node.socket);
+    const [rows, nodes] = await Promise.all([client.config(), client.peers({ all: true })]);
     const read = (key: string) => rows.find((row) => row.key === key)?.value;
     const isOrchestrator = z.array(z.string()).parse(read('node.roles')).includes('orchestrator');
-    return AddressSchema.parse({ host: read('http.host'), port: isOrchestrator ? read('http.orchestrator.port') : 0 });
+    const port = isOrchestrator ? read('http.orchestrator.port') : 0;
+    // A requirement that is in effect outlasts the setting.
+    const isRequired = nodes.some(({ credential }) => credential?.required);
+    const limitsNothing = !isRequired && read('org.requireCredentials') === false;
+    return { address: AddressSchema.parse({ host: read('http.host'), port }), limitsNothing, nodes };
   } catch (error) {
-    if (!hasCode(error, 'daemon-down')) throw error;
-    return { host: http.host, port: node.roles.includes('orchestrator') ? http.orchestrator.port : 0 };
+    // The commands for another cluster depend on the nodes.
+    if (!hasCode(error, 'daemon-down') || mesh.expose !== undefined) throw error;
+    const port = node.roles.includes('orchestrator') ? http.orchestrator.port : 0;
+    return { address: { host: http.host, port }, limitsNothing: org.requireCredentials === false };
   }
 }
 

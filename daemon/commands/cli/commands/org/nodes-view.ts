@@ -1,4 +1,5 @@
 import { NODE_REVOKED, type PeerView } from '#protocols/api/operator.ts';
+import { formatInviteCommand } from '../../../../adapters/credentials/awaited-nodes.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
@@ -50,6 +51,6 @@ function paintState({ credential, state }: PeerView, paint: Paint, now: number):
 }
 
 function renderInviteHint({ name, roles, cluster }: PeerView): string {
-  const invite = `mindmesh org invite --roles ${roles.join(',')} --cluster ${cluster || 'local'}`;
+  const invite = formatInviteCommand({ roles, cluster });
   return `\n${sanitize(name)}: run this on an issuer, then run the command that it prints on the node:\n  ${sanitize(invite)}\n`;
 }

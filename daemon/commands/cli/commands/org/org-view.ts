@@ -115,13 +115,15 @@ export interface InviteView {
   readonly generals: readonly string[];
   /** Wall-clock milliseconds. */
   readonly endsAt: number;
+  /** The existing nodes that the invite is for. No new node can use it until credentials are required. */
+  readonly onlyFor?: readonly string[];
   /** Shell commands that use the invite. */
   readonly commands: { readonly server: string; readonly script?: string; readonly helm?: string };
 }
 
 export const inviteRendering: Rendering<InviteView> = {
   names: ({ invite }) => [invite],
-  table: ({ org, roles, cluster, generals, endsAt, commands }, display) =>
+  table: ({ org, roles, cluster, generals, endsAt, onlyFor, commands }, display) =>
     [
       renderFacts(
         [
@@ -135,9 +137,17 @@ export const inviteRendering: Rendering<InviteView> = {
         '',
       ),
       '\nThe invite can be used once; keep it secret until then.\n',
-      renderInviteCommands(commands),
+      onlyFor ? renderExistingNodeCommand(onlyFor, commands) : renderInviteCommands(commands),
     ].join(''),
 };
+
+function renderExistingNodeCommand(names: readonly string[], { server }: InviteView['commands']): string {
+  return `Its limits apply only when every node has a credential. Until then, no new node can use it.
+
+Run this on ${sanitize(names.join(' or '))}, and start the node if it is stopped:
+  ${sanitize(server)}
+`;
+}
 
 function renderInviteCommands({ server, script, helm }: InviteView['commands']): string {
   if (script === undefined || helm === undefined) return `\nRun this on the new node:\n  ${sanitize(server)}\n`;
