@@ -239,6 +239,43 @@ test('contract / init / a clone never stores a key that another clone has replac
   assert.match(await init(0, '--helm other/values.yaml'), /slack-token has been replaced/);
 });
 
+test('contract / init / a clone that has not pulled is asked to apply only its new keys', async (t) => {
+  const { init, values, read, write, line, dir } = await setUp(t);
+  const file = join(dir, 'acme/keys/new-keys.yaml');
+  const listNew = () =>
+    (values('keys/new-keys.yaml').items as { kind: string; metadata: { namespace: string }; data: object }[])
+      .filter(({ kind }) => kind === 'Secret')
+      .map(
+        ({ metadata, data }) =>
+          `${metadata.namespace} ${Object.entries(data).map(([key, text]) => `${key}=${atob(text)}`)}`,
+      );
+  await init(0, `${line} ${FILE}`, TOKEN);
+  cpSync(join(dir, 'acme'), join(dir, 'other'), { recursive: true });
+  write('of the other clone', 'other/keys/admin-token');
+  await init(0, '--helm other/values.yaml --new-keys admin-token');
+
+  // The command of the first install names a key too, which may have been replaced since.
+  for (const options of [FILE, `${line} ${FILE}`]) {
+    const printed = await init(0, options, TOKEN);
+    assert.match(printed, /No changes to.*kubectl create -k acme\/keys/s);
+    assert.doesNotMatch(printed, /kubectl apply/);
+    assert.ok(!existsSync(file));
+  }
+
+  write('http://proxy:3128', 'acme/keys/https-proxy');
+  const added = await init(0, FILE);
+  assert.deepEqual(added.match(/kubectl apply.*/g), ['kubectl apply -f acme/keys/new-keys.yaml']);
+  const proxies = ['mindmesh', 'mindmesh-agents'].map((namespace) => `${namespace} https-proxy=http://proxy:3128`);
+  assert.deepEqual(listNew(), proxies);
+  assert.equal(statSync(file).mode & 0o777, 0o600);
+  assert.match(read('acme/keys/kustomization.yaml'), /mesh-secret/, 'a restore needs every key');
+
+  assert.match(await init(0, FILE), /Deleted acme\/keys\/new-keys\.yaml.*--new-keys/);
+  assert.ok(!existsSync(file));
+  await init(0, `${FILE} --new-keys https-proxy`);
+  assert.deepEqual(listNew(), proxies);
+});
+
 test('contract / init / values without fingerprints get them, and a clone with another key cannot be applied', async (t) => {
   const { init, values, read, write, line, dir } = await setUp(t);
   await init(0, `${line} ${FILE}`, TOKEN);
@@ -342,7 +379,7 @@ test('contract / init / the next steps omit Helm if only a key was replaced', as
   const given = await init(0, chat);
   write('the next token of the admin', 'acme/keys/admin-token');
   for (const printed of [given, await init(0, `${FILE} --new-keys admin-token`)]) {
-    assert.match(printed, /kubectl apply -k acme\/keys/);
+    assert.match(printed, /kubectl apply -f acme\/keys\/new-keys\.yaml/);
     assert.doesNotMatch(printed, /helm upgrade/);
   }
   assert.match(await init(0, FILE), /helm upgrade/);

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { rm } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -17,12 +18,19 @@ import { checkParts, checkValueNames } from './check-values.ts';
 import { writeSecrets } from './helm-secrets.ts';
 import { FINGERPRINTS, type HelmValues, listChanges, readValues } from './helm-values.ts';
 import { ignoreKeysInClones } from './ignore-keys.ts';
-import { setAsideReplacedKeys } from './key-fingerprints.ts';
+import { NEW_KEYS, setAsideReplacedKeys } from './key-fingerprints.ts';
 import type { ClusterTarget } from './target.ts';
 
 /** Runs before the setup reads a key or writes the values. @throws MeshError `config-invalid`, `setup-failed` */
 export async function prepareInstallFiles({ checklist }: InitContext, target: ClusterTarget): Promise<void> {
   // Before the checks, so that kubectl cannot store an older key after they have failed.
+  const earlier = join(target.dir, 'keys', NEW_KEYS);
+  if (await exists(earlier)) {
+    await rm(earlier);
+    checklist.tick(
+      `Deleted ${join(target.given, 'keys', NEW_KEYS)} of the previous run. If you have not stored its keys yet, pull, and pass their names to --new-keys`,
+    );
+  }
   for (const name of await setAsideReplacedKeys(target))
     checklist.warn(
       `The key ${name} has been replaced, so your copy is now ${join(target.given, 'keys', name)}.replaced, and will not be stored`,
@@ -67,9 +75,10 @@ export async function writeInstallFiles(
 
 async function writeHelmFiles(
   { files, checklist }: InitContext,
-  { dir, given, path, values, hasOrg }: ClusterTarget,
+  target: ClusterTarget,
   webhookHost: string | undefined,
 ): Promise<void> {
+  const { dir, given, path, values, hasOrg } = target;
   const keysDir = join(dir, 'keys');
   // Nodes whose values do not name this key have generated their own first token.
   const needsToken = values === undefined || values.text.includes('keys/admin-token');
@@ -80,7 +89,7 @@ async function writeHelmFiles(
     await files.prepareSecrets();
     if (await ignoreKeysInClones(dir))
       checklist.tick(`Added /keys/ to ${join(given, '.gitignore')}. Commit that file, so that no clone commits a key`);
-    await writeSecrets(keysDir, files);
+    await writeSecrets(target, files);
   }
 
   if (values === undefined) return;
@@ -104,6 +113,20 @@ function findIngressHost(plans: readonly ForgePlan[]): string | undefined {
   return urls.find(({ hostname, port }) => port === '' && isIP(hostname.replace(/^\[|\]$/g, '')) === 0)?.hostname;
 }
 
+/** A clone that has not pulled cannot know that a key has been replaced, so only a first install applies all keys. */
+async function listKeySteps({ dir, given, hasOrg }: ClusterTarget, runsHelm: boolean): Promise<string[]> {
+  const keys = join(given, 'keys');
+  const kubectl = (...words: string[]) => joinShellWords(['kubectl', ...words]);
+  if (!hasOrg) return [`Store the keys in the cluster: ${kubectl('apply', '-k', keys)}`];
+  const hasNew = await exists(join(dir, 'keys', NEW_KEYS));
+  // The first install may be pending, or the new values may give a key to another namespace.
+  const missing = `Add the keys that the cluster is missing, if any, and ignore each "already exists": ${kubectl('create', '-k', keys)}`;
+  return [
+    ...(runsHelm ? [missing] : []),
+    ...(hasNew ? [`Store the new keys in the cluster: ${kubectl('apply', '-f', join(keys, NEW_KEYS))}`] : []),
+  ];
+}
+
 export async function listInstallSteps(files: NodeFiles, target: ClusterTarget): Promise<string[]> {
   const { installer, dir, given, org, path, values, declaredKeys } = target;
   // A run without a new key may be the check of an edit, which Helm has yet to install.
@@ -117,9 +140,7 @@ export async function listInstallSteps(files: NodeFiles, target: ClusterTarget):
   const role = (await files.load()).settings.tools.kubernetes.enabled ? ['--cluster-tools'] : [];
   const script = `${joinShellWords(['scripts/bootstrap-org.sh', org, '--folder', dir, ...role])} --image IMAGE`;
   return [
-    ...(hasKeys && installer === 'helm'
-      ? [`Store new or changed keys in the cluster: ${joinShellWords(['kubectl', 'apply', '-k', keys])}`]
-      : []),
+    ...(hasKeys && installer === 'helm' ? await listKeySteps(target, !isOnlyKey) : []),
     ...(isOnlyKey ? [] : [`Install or update the cluster: ${installer === 'helm' ? joinShellWords(helm) : script}`]),
     ...(hasKeys ? [`Keep a copy of ${keys}, which git ignores.`] : []),
   ];

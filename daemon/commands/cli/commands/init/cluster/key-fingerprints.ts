@@ -7,7 +7,10 @@ import { exists } from '../../../../../node/config/exists.ts';
 import { FINGERPRINTS, type HelmValues } from './helm-values.ts';
 import type { ClusterTarget } from './target.ts';
 
+/** Has all keys, for a cluster that has none. */
 export const KUSTOMIZATION = 'kustomization.yaml';
+/** Has the keys that the last run has added or replaced. Any other key may be older than that of the cluster. */
+export const NEW_KEYS = 'new-keys.yaml';
 
 /** A key may contain a password, so the hash is slow, and too short to confirm a guess. */
 function computeFingerprint(name: string, content: string): string {
@@ -23,6 +26,15 @@ function listFingerprints(values: HelmValues | undefined, name: string): string[
 export async function addFingerprint(values: HelmValues | undefined, keysDir: string, name: string): Promise<string[]> {
   const current = computeFingerprint(name, await readFile(join(keysDir, name), 'utf8'));
   return [...listFingerprints(values, name).filter((each) => each !== current), current];
+}
+
+/** Whether this run has made a key the current one. `fingerprints` are those that it records. */
+export function isNewKey(
+  { values, declaredKeys }: ClusterTarget,
+  name: string,
+  fingerprints: readonly string[],
+): boolean {
+  return declaredKeys.includes(name) || listFingerprints(values, name).at(-1) !== fingerprints.at(-1);
 }
 
 function classifyKey({ values, declaredKeys }: ClusterTarget, name: string, content: string) {
