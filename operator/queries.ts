@@ -11,7 +11,7 @@ import type { Page, PageQuery } from '#protocols/api/page.ts';
 import type { RunLine } from '#protocols/api/run.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import type { EventId, PeerId, SlotId, TaskId } from '#protocols/ids.ts';
+import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
 import { abbreviatesId, EventIdSchema, resolveShortId } from '#protocols/ids.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { findAwaitedEndpoint } from '#protocols/presence.ts';
@@ -23,6 +23,7 @@ import type { Member, Roster } from '#roles/ports/mesh/roster.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { awaitsPartnerApproval, findLender } from '#roles/replica/queries/borrowed-tasks.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
 import { selectCurrentMembers } from '#roles/replica/queries/nodes/current-members.ts';
@@ -67,8 +68,6 @@ export interface QueriesParts {
   };
   /** Absent if no coding agents run here. */
   readonly inspect?: RunInspector;
-  /** Returns the partner org whose approval this task awaits. */
-  readonly awaitedPartner?: (task: TaskId) => string | undefined;
 }
 
 /** Up to this number, open events are counted exactly, which takes a few milliseconds. */
@@ -187,11 +186,11 @@ export class Queries {
 
   /** Returns the open tasks that wait for a person. */
   async #findAwaitedApprovals({ eventId, tasks }: EventHistory): Promise<NonNullable<ExplainFacts['awaited']>> {
-    const { tables, awaitedPartner } = this.#parts;
+    const { tables } = this.#parts;
     const awaited = new Map<SlotId, NonNullable<TaskView['awaits']>>();
-    for (const { slot } of tasks.filter((task) => !isEnded(task))) {
-      const org = awaitedPartner?.({ eventId, slot });
-      if (org !== undefined) awaited.set(slot, { org });
+    for (const task of tasks.filter((each) => !isEnded(each))) {
+      const { slot } = task;
+      if (awaitsPartnerApproval(eventId, task, tables)) awaited.set(slot, { org: findLender(task) });
       for (const [, row] of await rangeRows(tables, 'approvals_asked', { prefix: tableKey(eventId, slot, '') })) {
         const { subject, textHash } = row;
         if (getRow(tables, 'approvals', tableKey(subject, textHash)) === undefined)

@@ -67,7 +67,7 @@ export interface Roles {
     | { readonly subject?: string; readonly text: string; readonly fix: string }
     | undefined;
   /** Absent without a border. */
-  readonly partnerServices?: Pick<PartnerServices, 'partners' | 'awaitedPartner'>;
+  readonly partnerServices?: Pick<PartnerServices, 'partners'>;
   /** Routes that an orchestrator with this configuration follows. */
   readonly routes: RouteSource;
   readonly steps: readonly LifecycleStep[];

@@ -58,12 +58,7 @@ export async function composeServers(
   const parts = { journal: replica, tables: store.tables, roster, runtime, openEvents: () => openCount.value };
   const queries = new Queries(
     { self: card.peer, retentionMs: config.node.retention, clusterLabel: config.alerts.clusterLabel },
-    {
-      ...parts,
-      orchestrator: roles.orchestrator,
-      inspect: roles.runs?.inspect,
-      awaitedPartner: roles.partnerServices?.awaitedPartner,
-    },
+    { ...parts, orchestrator: roles.orchestrator, inspect: roles.runs?.inspect },
   );
   registerGauges(core, roles, queries);
   const access = await composeAccess(config, core);

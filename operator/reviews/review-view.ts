@@ -6,6 +6,7 @@ import {
   awaitsRepair,
   formatReviewReason,
   type GeneralReview,
+  PARTNER_CAUSES,
   REVIEW_CAUSES,
   type ReviewProgress,
   type ReviewState,
@@ -78,7 +79,12 @@ function toReviewView(state: ReviewState, hasOverride: boolean): ReviewView {
 
 /** Returns what an operator can do about a stalled review. */
 export function suggestFix(review: GeneralReview, subject: string): string {
-  const { state, reason, cause, canRetry } = review;
+  const { state, reason, cause, partner, canRetry } = review;
+  if (cause === PARTNER_CAUSES.approval) return `Ask ${partner} to run \`mindmesh approvals approve\`.`;
+  if (partner !== undefined && state === 'pending')
+    return `The review continues when ${partner} is available, and fails at its deadline. Run \`mindmesh explain ${subject}\` for details.`;
+  if (partner !== undefined && cause === REVIEW_CAUSES.cancelled)
+    return `If ${partner} has ended the partnership, first remove it from orgs.yaml. ${ASK_AGAIN}`;
   if (cause === REVIEW_CAUSES.unequipped) return EQUIP_NODE;
   if (cause === 'allowance') return `${ASK_AGAIN} To allow more each day, raise model.budgets.outsiders.`;
   // A retry would pay for the same batches again.
@@ -99,7 +105,8 @@ export function suggestFix(review: GeneralReview, subject: string): string {
 
 /** A task that waits for a service until its deadline is a dead letter too. */
 export function mayResume(review: GeneralReview): boolean {
-  return awaitsRepair(review) || (review.reason === 'dead' && review.by === undefined);
+  const { reason, by, cause } = review;
+  return awaitsRepair(review) || (reason === 'dead' && by === undefined && cause !== PARTNER_CAUSES.rejected);
 }
 
 /** Whether `suggestFix` recommends a manual retry. */
@@ -110,6 +117,10 @@ export function suggestsRetry({ reason, cause, canRetry }: GeneralReview): boole
 
 /** Causes that a retry alone does not fix. */
 const FIXES_BY_CAUSE: ReadonlyMap<string | undefined, string> = new Map([
+  [
+    PARTNER_CAUSES.rejected,
+    'Run `mindmesh dlq ls` to see the reason. After a denial by a person, comment `/mindmesh review`. Otherwise ask the partner to accept the task.',
+  ],
   ['no-model', 'Configure a model (see docs/models.md).'],
   ['budget', 'Raise model.budgets, or wait until the budget resets.'],
   ['budget-size', 'Raise model.budgets, or lower model.maxTokens.'],

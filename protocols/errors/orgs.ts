@@ -30,7 +30,7 @@ export const ORG_ERRORS = {
     retryable: false,
     http: 403,
     text: 'the org {org} rejected the task: {reason}',
-    fix: 'Ask the operators of that org to allow the task, then run `mindmesh dlq retry EVENT`. `mindmesh dlq ls` shows the EVENT.',
+    fix: 'Ask the operators of that org to allow the task, then run `mindmesh dlq retry EVENT`. `mindmesh dlq ls` shows the EVENT. A denial by an approver is final.',
   },
   'org-text-deleted': {
     retryable: false,

@@ -94,9 +94,10 @@ export const BorderRequestSchema = z.discriminatedUnion('type', [
      */
     proof: AttestationSchema.extend({ signed: z.string().max(4_096) }).optional(),
   }),
-  /** Answered as soon as the task has ended, or after `BORDER_LIMITS.waitMs`. */
+  /** Answered as soon as the task has ended or is approved, or after `BORDER_LIMITS.waitMs`. */
   z.object({ type: z.literal('result'), task }),
-  z.object({ type: z.literal('cancel'), task }),
+  /** `ended`: see `FAREWELL`. */
+  z.object({ type: z.literal('cancel'), task, ended: z.literal(true).optional() }),
   /** Sent by the org that works on the task, when its coding agent needs the code. */
   z.object({ type: z.literal('code'), task }),
 ]);
@@ -164,6 +165,19 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('code'), url: z.url().max(512), token: z.string().max(4_096).optional() }),
 ]);
 export type BorderReply = z.infer<typeof BorderReplySchema>;
+
+/**
+ * The last message to a removed partner, which cancels all tasks of both directions and replies with `ENDED_REPLY`.
+ * compat: 0.6.0 closes a connection on an unknown type, and takes this for the cancellation of a task that it does not have.
+ */
+export const FAREWELL = { type: 'cancel', task: '0'.repeat(32), ended: true } as const satisfies BorderRequest;
+
+export const ENDED_REPLY = {
+  type: 'refused',
+  reason: 'the partnership has ended',
+  final: true,
+  ended: true,
+} as const satisfies BorderReply;
 
 export const OFFER_TYPE = 'mesh-offer+jwt';
 export const RESULT_TYPE = 'mesh-result+jwt';

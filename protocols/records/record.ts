@@ -135,6 +135,8 @@ const SlotPlanSchema = z.object({
   own: z.literal(true).optional(),
   /** A partner works on the event besides this org (`alsoAsk`). No review waits for it. */
   isSecondOpinion: z.literal(true).optional(),
+  /** Without candidates: the partners for which the task waited in vain. */
+  absentOrgs: z.array(z.string()).optional(),
   ...routingFields,
   candidates: z.array(CandidateSchema),
 });
@@ -299,6 +301,8 @@ const DeadRecordSchema = z.object({
   type: z.literal('dead'),
   reason: z.string(),
   round: round.optional(),
+  /** Set if the task ended because of a partner. `cause` is one of `PARTNER_CAUSES`. */
+  partner: z.object({ org: z.string(), cause: z.string() }).optional(),
 });
 
 /**
@@ -360,6 +364,8 @@ const SessionRecordSchema = z.object({
   stateRef: BlobNameSchema.optional(),
   /** Of an applied general: the set that it ran with. */
   setId: z.string().optional(),
+  /** What the task waits for, such as `approval` or `partner`. Absent: it is not parked. */
+  parkedFor: z.string().optional(),
   endedAt: z.int().nonnegative().optional(),
 });
 export type SessionRecord = z.infer<typeof SessionRecordSchema>;

@@ -192,6 +192,7 @@ export const MESH_ROWS = {
     resumed: count,
     /** Blob without which the session cannot continue. */
     stateRef: BlobNameSchema.optional(),
+    parkedFor: z.string().optional(),
   }),
   /**
    * (event id, slot) → highest execution whose session has ended. Keeps `sessions` correct if logs arrive out of order.

@@ -64,8 +64,10 @@ export const REVIEW_ROWS = {
       z.object({
         at,
         outcome: z.enum(['complete', 'incomplete', 'skipped', 'superseded', 'dead']),
-        /** Why it is incomplete or skipped. */
+        /** Why it is incomplete or skipped, or one of `PARTNER_CAUSES`. */
         cause: z.string().optional(),
+        /** The partner because of which it is dead. */
+        partner: z.string().optional(),
         cluster: z.string().optional(),
         /** What it reviewed. Absent if its findings are not among the remarks of the pull request. */
         head: z.string().optional(),

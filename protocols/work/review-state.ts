@@ -28,6 +28,31 @@ export const REVIEW_CAUSES = {
   specialist: 'specialist',
 } as const;
 
+/** Values of `cause` for a review that the org in `partner` does. */
+export const PARTNER_CAUSES = {
+  /** With `unavailable`: a person there has not decided yet. */
+  approval: 'partner-approval',
+  /** With `unavailable`. */
+  disconnected: 'partner-disconnected',
+  /** With `unavailable`: it has no capacity, or the quota is used up. */
+  busy: 'partner-busy',
+  /** With `no-node`: no node offers its general. */
+  unoffered: 'partner-unoffered',
+  /** With `dead`: by its policy or its approver, or because its general failed. */
+  rejected: 'partner-rejected',
+  /** With `dead`. */
+  overdue: 'partner-overdue',
+} as const;
+
+const PARTNER_TEXTS: ReadonlyMap<string, (org: string) => string> = new Map([
+  [PARTNER_CAUSES.approval, (org: string) => `waiting for a person at ${org} to approve the task`],
+  [PARTNER_CAUSES.disconnected, (org: string) => `the partner ${org} is not connected`],
+  [PARTNER_CAUSES.busy, (org: string) => `the partner ${org} is not accepting more work`],
+  [PARTNER_CAUSES.unoffered, (org: string) => `the partner ${org} is not connected, or does not lend this reviewer`],
+  [PARTNER_CAUSES.rejected, (org: string) => `the partner ${org} rejected the task`],
+  [PARTNER_CAUSES.overdue, (org: string) => `the partner ${org} was unavailable until the deadline`],
+]);
+
 const REASONS = [
   /** Pending: the event is not routed yet, or its task is queued. */
   'queued',
@@ -62,6 +87,8 @@ const ProgressSchema = z.object({
   cause: z.string().optional(),
   /** With `unavailable`: the id of the service, such as `model` or `endpoint`. `cause` is its display name. */
   service: z.string().optional(),
+  /** With one of `PARTNER_CAUSES`, and for a cancelled task of a partner: the name of that partner. */
+  partner: z.string().optional(),
   /** Who cancelled or paused the review. */
   by: z.string().optional(),
   /** Wall-clock milliseconds at which it entered this state. */
@@ -110,8 +137,11 @@ export function formatReviewReason({
   reason,
   cause = '',
   by,
-}: Pick<ReviewProgress, 'reason' | 'cause' | 'by'>): string {
+  partner = '',
+}: Pick<ReviewProgress, 'reason' | 'cause' | 'by' | 'partner'>): string {
   if (by !== undefined) return `${cause === REVIEW_CAUSES.paused ? 'paused' : 'cancelled'} by ${by}`;
+  const describePartner = PARTNER_TEXTS.get(cause);
+  if (describePartner !== undefined) return describePartner(partner);
   if (cause === REVIEW_CAUSES.rules) return 'only fixed rules checked this commit, although a model is configured';
   if (cause === REVIEW_CAUSES.unequipped) return 'no reviewer has both a model and a credential for this forge';
   if (cause === REVIEW_CAUSES.offline) return 'waiting for a reviewer that is offline';

@@ -31,10 +31,9 @@ export class Acknowledger {
     return this.#mode === 'peer';
   }
 
-  /** True while a peer is connected, but no peer has a record that was acknowledged after waiting for one. */
+  /** True while no peer has a record that was acknowledged after waiting for one. */
   get areCopiesLate(): boolean {
-    const { copies } = this.#parts;
-    return this.#late !== undefined && copies.hasPeer() && !copies.has(this.#late);
+    return this.#late !== undefined && !this.#parts.copies.has(this.#late);
   }
 
   /**

@@ -13,6 +13,7 @@ import {
   type BorderRequest,
   type BorderResult,
   digestSharedEvent,
+  ENDED_REPLY,
   OFFER_TYPE,
   OfferClaimsSchema,
   RESULT_TYPE,
@@ -37,6 +38,7 @@ import { toLentEvent } from './lent-event.ts';
 import type { OfferCounter } from './offer-counter.ts';
 import { MAX_QUOTA_PAUSE_MS } from './quota-pauses.ts';
 import { measureSentBytes, type Quotas } from './quotas.ts';
+import type { RejectedOffers } from './rejected-offers.ts';
 
 type GeneralSummaries = Extract<BorderReply, { type: 'generals' }>['generals'];
 
@@ -65,6 +67,7 @@ export interface BorderHandlerParts {
   readonly loadPatch?: (event: MeshEvent, slot: SlotId) => Promise<string | undefined>;
   /** Handles an org's request for the code of a task that it runs for this one. Default: refused. */
   readonly shareCode?: (org: string, task: string) => Promise<BorderReply>;
+  readonly rejected?: Pick<RejectedOffers, 'add'>;
   /** Returns 32 random bytes. */
   readonly newKey: () => Uint8Array;
   /** Stores an event, idempotently. Resolves once it is on disk. */
@@ -106,15 +109,18 @@ export class BorderHandler {
     const reply = await this.#handle(from, request, signal);
     // A task stays open until all orchestrators have removed the partner.
     if (request.type !== 'result' || reply.type === 'open' || !isRemoved()) return reply;
-    return { type: 'refused', reason: 'the partnership has ended', final: true, ended: true };
+    return ENDED_REPLY;
   }
 
   async #handle({ org, peer }: CredentialHolder, request: BorderRequest, signal: AbortSignal): Promise<BorderReply> {
     switch (request.type) {
       case 'generals':
         return this.#listGenerals(org);
-      case 'offer':
-        return this.#handleOffer({ org, peer }, request, signal);
+      case 'offer': {
+        const reply = await this.#handleOffer({ org, peer }, request, signal);
+        if (reply.type === 'refused') this.#parts.rejected?.add(org, reply.reason);
+        return reply;
+      }
       case 'result':
         return this.#awaitResult(org, request.task, signal);
       case 'cancel':
@@ -228,13 +234,14 @@ export class BorderHandler {
     }
   }
 
-  /** Long poll: waits for the task to end, but no longer than the other org does. */
+  /** Long poll: waits for the task to end or to be approved, but no longer than the other org does. */
   async #awaitResult(from: string, task: string, signal: AbortSignal): Promise<BorderReply> {
     const { runtime } = this.#parts;
     const deadline = runtime.monotonic() + BORDER_LIMITS.waitMs;
     let lastCount = this.#countRecords(from, task);
     let reply = await this.#loadState(from, task);
-    while (reply.type === 'open' && runtime.monotonic() < deadline && !signal.aborted) {
+    const state = reply.type === 'open' && reply.state;
+    while (reply.type === 'open' && reply.state === state && runtime.monotonic() < deadline && !signal.aborted) {
       await sleep(runtime, RESULT_POLL_MS, signal);
       const now = this.#countRecords(from, task);
       if (now !== lastCount) reply = await this.#loadState(from, task);

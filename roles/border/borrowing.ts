@@ -39,6 +39,7 @@ import { cleanJson } from '../text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../text/secrets/redact.ts';
 import { loadDiffAttachment, type SharedDiffParts } from './diff/attach-diff.ts';
 import { combineGaps } from './ending/incomplete.ts';
+import { describeDeparture } from './ending/revoked-tasks.ts';
 import type { PartnerApprovals } from './partner-approvals.ts';
 import type { QuotaPauses } from './quota-pauses.ts';
 import { buildReviewNote, type ReviewNoteParts } from './review-note.ts';
@@ -265,7 +266,7 @@ async function handleFinalReply(
       throw new MeshError('org-busy', { org, reason }, { retryAt });
     }
     case 'refused':
-      if (reply.ended) await cancelTask(context, `${org}, which has ended the partnership`, parts);
+      if (reply.ended) await cancelTask(context, describeDeparture(org), parts);
       throw new MeshError(reply.final ? 'org-refused' : 'org-busy', { org, reason: reply.reason });
     case 'failed':
       throw new MeshError(

@@ -10,6 +10,7 @@ import { getPlan } from '../policy/alerts.ts';
 import { getPushHeadState } from '../policy/supersede.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
+import { explainDeadLetter } from '../replica/queries/borrowed-tasks.ts';
 import {
   combineTaskOutcomes,
   type EventHistory,
@@ -226,7 +227,15 @@ export class EventWorker {
       const task = history.tasks.find((each) => each.slot === slot);
       if (task === undefined || isEnded(task)) continue;
       const round = ending.type === 'dead' && task.round > 0 && { round: task.round };
-      return withVersion({ at: timestamp(this.#parts.runtime), eventId: event.id, slot, ...ending, ...round });
+      const cause = ending.type === 'dead' && omitUndefined({ partner: explainDeadLetter(task) });
+      return withVersion({
+        at: timestamp(this.#parts.runtime),
+        eventId: event.id,
+        slot,
+        ...ending,
+        ...round,
+        ...cause,
+      });
     }
     return undefined;
   }

@@ -12,6 +12,7 @@ import { BoundedMap } from '#lib/bounded-map.ts';
 import { asMeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { PeerId } from '#protocols/ids.ts';
+import { isBorrowedName } from '#protocols/orgs/lent-work.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import type { ParsedRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
@@ -147,12 +148,20 @@ export class MergeChecks {
     this.#updateAll('overrides', 'sweep', () => this.#listOverriddenAhead());
   }
 
-  /** Compares the checks with the tables after a long absence begins or ends, or the routes change. Only those that depend on it are written. */
+  /** Compares the checks with the tables after a long absence begins or ends, or the routes or the connected partners change. Only those that depend on it are written. */
   #watchNodes(before?: string): void {
     const { roster, runtime, sets } = this.#parts;
     if (this.#turns.isStopped) return;
     const peers = roster.members().flatMap(({ peer, live }) => (live || !isLongOffline(peer, this.#parts) ? peer : []));
-    const present = [...peers.sort(), ...listRouteDigests(roster, this.#self.org), sets?.current()?.stamp.id].join();
+    const partners = roster
+      .members()
+      .flatMap(({ peer, presence }) => presence.partners?.map((org) => peer + org) ?? []);
+    const present = [
+      ...peers.sort(),
+      ...partners.sort(),
+      ...listRouteDigests(roster, this.#self.org),
+      sets?.current()?.stamp.id,
+    ].join();
     this.#cancelWatch = runtime.after(NODES_INTERVAL_MS, () => this.#watchNodes(present));
     if (before !== undefined && before !== present)
       this.#updateAll('open pull requests', 'nodes', () => this.#listOpen(''));
@@ -350,6 +359,8 @@ function isRelevant(record: MeshRecord): boolean {
   if (isOverrideRecord(record) || isSummaryRecord(record)) return true;
   if (record.type === 'action')
     return record.actionType === REMARKS_JUDGED || record.actionType === REMARK_PROVED || isThreadChangeRecord(record);
+  // A checkpoint shows whether a person at the partner is awaited.
+  if (record.type === 'session') return isBorrowedName(record.general);
   if (record.type !== 'event') return TASK_RECORDS.has(record.type);
   const { event } = record;
   const isRefreshing = event.hops === 0 && REFRESHING_KINDS.has(event.kind);

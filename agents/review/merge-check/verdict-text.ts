@@ -35,6 +35,13 @@ export const ADVICE = {
     'Whoever runs mindmesh must give one node that runs the reviewers both a model and a credential for this forge: see `mindmesh status`. The review then starts automatically.',
   offline:
     'The review continues when that reviewer returns, or another one can take over. Whoever runs mindmesh finds details with `mindmesh tasks`.',
+  partnerApproval: 'The review starts when that person runs `mindmesh approvals approve`.',
+  partnerAwaited:
+    'The review continues when the partner is available, and fails at its deadline. Whoever runs mindmesh finds details with `mindmesh status`.',
+  partnerFailed:
+    'Whoever runs mindmesh finds the reason with `mindmesh explain`. When the partner is available and its policy accepts the task, `mindmesh dlq retry OWNER/NAME#NUMBER` sends it again. A denial by a person is final, but a maintainer can comment `/mindmesh review` to request a new review.',
+  partnerCancelled:
+    'A maintainer can comment `/mindmesh review` to request a review. If the partnership has ended, whoever runs mindmesh must first remove the partner from `orgs.yaml`.',
   unoffered: (generals: readonly string[]) =>
     `Whoever runs mindmesh must run ${renderTitle(generals.join(', '))} on a node, or remove its file: see \`mindmesh generals\`.`,
   diff: 'Whoever runs mindmesh must route this pull request to a reviewer that can read its diff.',

@@ -6,6 +6,7 @@ import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
 import {
   awaitsInspection,
   formatReviewReason,
+  PARTNER_CAUSES,
   REVIEW_CAUSES,
   REVIEW_CHECK,
   UNTRUSTED,
@@ -168,15 +169,17 @@ function describeProgress(state: ReviewEvidence['state']): Ruling {
   return state.cause === REVIEW_CAUSES.offline ? pend(formatReviewReason(state), ADVICE.offline) : IN_PROGRESS;
 }
 
-function advisePending({ by, cause }: ReviewEvidence['state']): string {
+function advisePending({ by, cause, partner }: ReviewEvidence['state']): string {
   if (by !== undefined) return ADVICE.resume;
+  if (partner !== undefined) return cause === PARTNER_CAUSES.approval ? ADVICE.partnerApproval : ADVICE.partnerAwaited;
   if (cause === 'settings') return ADVICE.settings;
   if (cause === 'allowance') return ADVICE.request;
   if (cause === REVIEW_CAUSES.unequipped) return ADVICE.equip;
   return cause === REVIEW_CAUSES.rules ? ADVICE.starts : '';
 }
 
-function adviseGivenUp({ cause }: ReviewEvidence['state']): string {
+function adviseGivenUp({ cause, partner, by }: ReviewEvidence['state']): string {
+  if (partner !== undefined) return by === undefined ? ADVICE.partnerFailed : ADVICE.partnerCancelled;
   return cause === REVIEW_CAUSES.rules ? ADVICE.model : ADVICE.request;
 }
 

@@ -1,14 +1,16 @@
 import type { DefinedReviewer } from '#protocols/definitions/defined-review.ts';
 import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
-import type { PeerId } from '#protocols/ids.ts';
+import type { EventId, PeerId } from '#protocols/ids.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import { isUnjudgedCause, MAX_REVIEW_RETRIES } from '#protocols/work/incomplete.ts';
-import { type GeneralReview, REVIEW_CAUSES } from '#protocols/work/review-state.ts';
+import { type GeneralReview, PARTNER_CAUSES, REVIEW_CAUSES } from '#protocols/work/review-state.ts';
 import { hasSkippedFiles } from '#protocols/work/review-team.ts';
 import { serviceName } from '#roles/policy/failure.ts';
 import { NOBODY_OFFERS, OUTDATED_REQUEST, type ReviewedHead } from '#roles/policy/review.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { awaitsPartnerApproval, findLender } from '#roles/replica/queries/borrowed-tasks.ts';
 import { getSessionOrders } from '#roles/replica/queries/session-orders.ts';
 import {
   type EventHistory,
@@ -67,6 +69,7 @@ export interface ProgressContext {
   readonly equipped: readonly Row<'cards'>[];
   readonly isLongOffline?: (peer: PeerId) => boolean;
   readonly isServiceDown?: (peer: PeerId, general: string) => boolean;
+  readonly isLenderDisconnected?: (peer: PeerId, general: string) => boolean;
 }
 
 /** Reconciliation requests a lost review within minutes, if it can. */
@@ -154,7 +157,9 @@ function narrowTo(
     .filter((end) => end.general === general || !isUnpublished(end))
     .map((end) => withoutAcceptedFiles(end, acceptances));
   const unrecorded = isAsked && !isAbsent && all.length === 0 ? findUnrecordedResult(history, tasks) : undefined;
-  return { eventId, at, history, isAsked, tasks, ends, opinion, isAbsent, isWaiting: waits.length > 0, unrecorded };
+  const absentOrgs = [...new Set(waits.flatMap((each) => each.absentOrgs ?? []))];
+  const isWaiting = waits.length > 0;
+  return { eventId, at, history, isAsked, tasks, ends, opinion, isAbsent, isWaiting, absentOrgs, unrecorded };
 }
 
 function withoutAcceptedFiles(end: TaskEnd, acceptances: Acceptances): TaskEnd {
@@ -177,19 +182,19 @@ function findUnrecordedResult(
 }
 
 /** Returns the pending work of this event, or undefined if there is none. */
-function describeWork(
-  event: OwnEvent,
-  facts: CommonFacts,
-  { hasPassed, tables, isLongOffline, isServiceDown }: ProgressContext,
-): GeneralProgress | undefined {
-  const { eventId, at, history, tasks, ends, isAbsent, isWaiting } = event;
+function describeWork(event: OwnEvent, facts: CommonFacts, context: ProgressContext): GeneralProgress | undefined {
+  const { hasPassed, tables, isLongOffline, isServiceDown } = context;
+  const { eventId, at, history, tasks, ends, isAbsent, isWaiting, absentOrgs } = event;
   if (history === undefined || isAbsent || isOver(history, hasPassed)) return undefined;
   const pending = { ...facts, state: 'pending', since: at, eventId } as const;
   if (history.event !== undefined && history.distribution === undefined) return { ...pending, reason: 'queued' };
   // When one cluster has reviewed the head, an unavailable one does not block the review.
   const isComplete = ends.some(({ outcome }) => outcome === 'complete');
   const task = tasks.find((each) => !isEnded(each) && (!isComplete || ['accepted', 'running'].includes(each.state)));
-  if (task === undefined) return isWaiting && tasks.length === 0 ? { ...pending, reason: 'no-node' } : undefined;
+  if (task === undefined) {
+    const unoffered = absentOrgs.length > 0 && { cause: PARTNER_CAUSES.unoffered, partner: absentOrgs.join(', ') };
+    return isWaiting && tasks.length === 0 ? { ...pending, reason: 'no-node', ...unoffered } : undefined;
+  }
   const working = { ...pending, slot: task.slot, attempts: facts.attempts + task.attempts.length };
   const { state, by } = getSessionOrders({ eventId, slot: task.slot }, tables);
   if (state === 'paused') return { ...working, reason: 'queued', cause: REVIEW_CAUSES.paused, by };
@@ -198,7 +203,25 @@ function describeWork(
   const isOffline = awaited.length > 0 && awaited.every((peer) => isLongOffline?.(peer));
   const isDown = awaited.length > 0 && awaited.every((peer) => isServiceDown?.(peer, task.general));
   if (isDown && !isOffline) return { ...working, ...describeOutage('endpoint') };
-  return { ...working, ...progress, ...(isOffline && { cause: REVIEW_CAUSES.offline }) };
+  if (isOffline) return { ...working, ...progress, cause: REVIEW_CAUSES.offline };
+  return { ...working, ...progress, ...describePartnerWait(eventId, task, context) };
+}
+
+/** Returns why a task waits for its partner; undefined for a task of this org, and while the partner works on it. */
+function describePartnerWait(
+  eventId: EventId,
+  task: Task,
+  { tables, isLenderDisconnected }: ProgressContext,
+): Pick<GeneralReview, 'reason' | 'cause' | 'service' | 'partner'> | undefined {
+  const partner = findLender(task);
+  if (partner === undefined) return undefined;
+  const waitFor = (cause: string) => ({ reason: 'unavailable', service: 'org', cause, partner }) as const;
+  const nodes = listAwaitedNodes(task);
+  const failure = task.state === 'failed' ? findLastFailure(task) : undefined;
+  const isDisconnected = nodes.length > 0 && nodes.every((peer) => isLenderDisconnected?.(peer, task.general));
+  if (isDisconnected || failure?.code === 'org-unreachable') return waitFor(PARTNER_CAUSES.disconnected);
+  if (failure?.code === 'org-busy') return waitFor(PARTNER_CAUSES.busy);
+  return awaitsPartnerApproval(eventId, task, tables) ? waitFor(PARTNER_CAUSES.approval) : undefined;
 }
 
 /** Returns the node that has the task, or else those that may take it. */
@@ -293,9 +316,19 @@ function describeEnd(
   const last = findLastRetry(end, all);
   const canRetry = tables.get('ids', last.eventId) !== undefined && !tables.get('ids', deriveRetryId(last));
   const retriable = { ...ended, canRetry, ...(canRetry && { retry: { ...last, head: pull.head } }) };
-  if (end.by !== undefined)
-    return { ...retriable, state: 'given-up', reason: 'dead', cause: REVIEW_CAUSES.cancelled, by: end.by };
-  if (end.outcome === 'dead') return { ...retriable, state: 'given-up', reason: 'dead' };
+  if (end.by !== undefined) {
+    const partner = end.general !== facts.general && {
+      partner: end.general.slice(borrowedName(facts.general, '').length),
+    };
+    return { ...retriable, state: 'given-up', reason: 'dead', cause: REVIEW_CAUSES.cancelled, by: end.by, ...partner };
+  }
+  if (end.outcome === 'dead')
+    return {
+      ...retriable,
+      state: 'given-up',
+      reason: 'dead',
+      ...(end.partner && { cause: end.cause, partner: end.partner }),
+    };
   const { cause, retryAt: nextAttemptAt } = end;
   // Nothing has failed, and a retry would have the same result.
   if (isUnjudgedCause(cause)) return { ...ended, state: 'pending', reason: 'incomplete', cause };

@@ -32,6 +32,7 @@ export interface ReviewStateParts extends EventHistoryParts {
   /** See `withOfflineNodes`. Absent: the state does not say that a node is offline. */
   readonly isLongOffline?: (peer: PeerId) => boolean;
   readonly isServiceDown?: (peer: PeerId, general: string) => boolean;
+  readonly isLenderDisconnected?: (peer: PeerId, general: string) => boolean;
 }
 
 /** The state of a head, with what it is derived from. */
@@ -139,11 +140,12 @@ function listWaitingFiles(generals: readonly GeneralProgress[]): ReviewState['wa
 /** A function of its own, because a remembered result holds on to the scope of these closures. */
 function observeSurroundings(
   observe: Observe<ReviewStateParts>,
-): Pick<ProgressContext, 'hasPassed' | 'isLongOffline' | 'isServiceDown'> {
+): Pick<ProgressContext, 'hasPassed' | 'isLongOffline' | 'isServiceDown' | 'isLenderDisconnected'> {
   return {
     hasPassed: (time) => observe(({ runtime }) => runtime.wall() > time),
     isLongOffline: (peer) => observe((parts) => parts.isLongOffline?.(peer) === true),
     isServiceDown: (peer, general) => observe((parts) => parts.isServiceDown?.(peer, general) === true),
+    isLenderDisconnected: (peer, general) => observe((parts) => parts.isLenderDisconnected?.(peer, general) === true),
   };
 }
 
@@ -167,12 +169,12 @@ function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: 
     const reason = known.commit?.generals !== undefined && known.commit.isForAll ? 'no-route' : 'not-requested';
     return { state: 'skipped', reason, since: known.commit?.at ?? pull.at, canRetry: false };
   }
-  const { state, reason, cause, service, by, since, nextAttemptAt } = last;
+  const { state, reason, cause, service, partner, by, since, nextAttemptAt } = last;
   return {
     state,
     reason,
     cause,
-    ...omitUndefined({ service, by }),
+    ...omitUndefined({ service, partner, by }),
     since,
     nextAttemptAt,
     canRetry: generals.some(({ canRetry }) => canRetry),

@@ -1,6 +1,6 @@
 import { CONCERN_IDS, isConcernOf } from '#protocols/api/concern-ids.ts';
 import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
-import { awaitsRepair, type GeneralReview } from '#protocols/work/review-state.ts';
+import { awaitsRepair, type GeneralReview, PARTNER_CAUSES } from '#protocols/work/review-state.ts';
 import { hasForgeAccess } from '#roles/policy/forge-access.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -36,10 +36,11 @@ export class FailedReviews {
     this.#parts = parts;
   }
 
-  /** What a person has cancelled or dropped stays so. */
+  /** What a person has cancelled or dropped stays so, and a partner that has rejected a task is not asked again. */
   isRepairable({ state, reason, cause = '', since, by, eventId, slot }: GeneralReview): boolean {
     const { tables, coverage } = this.#parts;
     if (state !== 'given-up' || since < coverage.startedAt || by !== undefined) return false;
+    if (cause === PARTNER_CAUSES.rejected) return false;
     if (reason === 'dead')
       return isPendingDeadLetter(getRow(tables, 'dead', tableKey(eventId ?? '', slot ?? '')) ?? {});
     return awaitsRepair({ reason, cause }) || (reason === 'incomplete' && DOUBTFUL_CAUSES.has(cause));

@@ -16,7 +16,7 @@ export type ReviewEnd = Row<'review_ends'>['ends'][SlotId];
  */
 export const REVIEW_ENDS: Projection = {
   name: 'review-ends',
-  version: 7,
+  version: 8,
   tables: ['review_ends'],
   keeps: () => true,
   ignoresCopies: 'outdated',
@@ -26,7 +26,10 @@ export const REVIEW_ENDS: Projection = {
       const end = describeResult(record.result);
       return end === undefined ? [] : addEnd(record, { at: record.at, ...end }, rows);
     },
-    dead: ({ record }, rows) => addEnd(record, { at: record.at, outcome: 'dead' }, rows),
+    dead: ({ record }, rows) => {
+      const { org: partner, cause } = record.partner ?? {};
+      return addEnd(record, { at: record.at, outcome: 'dead', ...omitUndefined({ cause, partner }) }, rows);
+    },
     'session-order': ({ record }, rows) =>
       record.order === 'cancel' ? addEnd(record, { at: record.at, outcome: 'dead', by: record.by }, rows) : [],
     superseded: ({ record }, rows) => addEnd(record, { at: record.at, outcome: 'superseded' }, rows),
@@ -111,8 +114,8 @@ function projectDecision({ record }: EntryOf<'distribution'>, rows: RowReader): 
   const row = rows.get('review_ends', eventId) ?? { at: 0, ends: {} };
   const absent = [
     ...waiting.filter(({ reason }) => reason === NOBODY_OFFERS),
-    // The owner has stopped waiting for these.
-    ...slots.filter(({ candidates }) => candidates.length === 0),
+    // The owner has stopped waiting for these. A partner's review is required, because a route names the partner.
+    ...slots.filter(({ candidates, absentOrgs }) => candidates.length === 0 && absentOrgs === undefined),
   ].map(({ general }) => general);
   const isPlaced = (name: string) => slots.some(({ general, candidates }) => general === name && candidates.length > 0);
   const next = { revision, absent: [...new Set(absent)].filter((name) => !isPlaced(name)).sort(compareText) };

@@ -21,7 +21,6 @@ export interface PartnerServices {
   partners(): PartnerFacts | undefined;
   /** Locates the code that partners share for their tasks. */
   readonly codes: LentCodes;
-  readonly awaitedPartner: OpenBorder['awaitedPartner'];
   step(parts: { readonly orchestrator: Orchestrator; readonly general?: General }): LifecycleStep;
 }
 
@@ -45,12 +44,16 @@ export function composePartnerServices(config: Config, core: Core): PartnerServi
       pauseOf: (general) => work?.pauseOf?.(general),
     },
     partners: () => work && { ...describePartners(work), own: buildOwnEntry(config, core) },
-    awaitedPartner: (task) => work?.awaitedPartner(task),
     step: (parts) => {
       let opening: Promise<void> | undefined;
       const open = async () => {
         const { openBorder } = await import('./open-border.ts');
-        work = await openBorder(config, core, { ...parts, counter, codes });
+        work = await openBorder(config, core, {
+          ...parts,
+          counter,
+          codes,
+          left: (org) => revocations.partnerLeft(org),
+        });
         await work.start();
       };
       const openIfConfigured = async () => {
@@ -85,7 +88,11 @@ export function composePartnerServices(config: Config, core: Core): PartnerServi
 
 function describePartners(work: OpenBorder): Omit<PartnerFacts, 'own'> {
   const states = work.partners();
-  return { states, quotas: new Map(states.map(({ name }) => [name, work.quotasOf(name)])) };
+  return {
+    states,
+    quotas: new Map(states.map(({ name }) => [name, work.quotasOf(name)])),
+    rejections: states.flatMap(({ name }) => work.rejectionsOf(name) ?? []),
+  };
 }
 
 function composeRevocationWatch(config: Config, core: Core, cancelled: () => void): RevocationWatch {

@@ -1,7 +1,7 @@
 import { loadShareableChange } from '#agents/repository/diff/shareable-change.ts';
 import { linkPartnerRemarks } from '#agents/review/remarks/partner-remarks.ts';
 import { requireNothingHidden } from '#agents/runs/hidden-files.ts';
-import { type BorderNode, createBorder } from '../../adapters/mesh/border/border.ts';
+import { type BorderNode, type BorderParts, createBorder } from '../../adapters/mesh/border/border.ts';
 import { loadIdentity } from '../../adapters/mesh/identity.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
@@ -17,7 +17,7 @@ const CODE_CHECK_TIMEOUT_MS = 60_000;
 export async function openBorder(
   config: Config,
   core: Core,
-  parts: Pick<OrgWorkParts, 'orchestrator' | 'general' | 'counter' | 'codes'>,
+  { left, ...parts }: Pick<OrgWorkParts, 'orchestrator' | 'general' | 'counter' | 'codes'> & Pick<BorderParts, 'left'>,
 ): Promise<OpenBorder> {
   const { host, port, announce, networks } = config.border;
   const { mesh, node } = config;
@@ -26,7 +26,7 @@ export async function openBorder(
   const { privateKey } = await loadIdentity(node.keyFile);
   const border = createBorder(
     { listen: { host, port }, announce, networks: networks ?? mesh.networks },
-    { privateKey, credentials, policy: withOverlay(policy, core.overlay), runtime, meter },
+    { privateKey, credentials, policy: withOverlay(policy, core.overlay), runtime, meter, left },
   );
   meter.gauge('mindmesh_border_connections', () =>
     [...border.connections()].map(([org, value]) => ({ labels: { org }, value })),

@@ -7,7 +7,7 @@ import { hasCode } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { OfferedGeneral } from '#protocols/presence.ts';
 import { APPROVAL_GENERAL } from '#protocols/reserved-names.ts';
-import { createApprovalHandler } from '#roles/border/approval-handler.ts';
+import { createApprovalWorkflow } from '#roles/border/approval-workflow.ts';
 import { BorderHandler } from '#roles/border/border-handler.ts';
 import { createBorrowingWorkflow } from '#roles/border/borrowing.ts';
 import { type LendableGeneral, LendableGenerals } from '#roles/border/lendable-generals.ts';
@@ -17,6 +17,7 @@ import { summarizeOwnGenerals } from '#roles/border/own-generals.ts';
 import { PartnerApprovals } from '#roles/border/partner-approvals.ts';
 import { QuotaPauses } from '#roles/border/quota-pauses.ts';
 import { Quotas } from '#roles/border/quotas.ts';
+import { RejectedOffers } from '#roles/border/rejected-offers.ts';
 import type { ReviewNoteParts } from '#roles/border/review-note.ts';
 import { grantSharedCode, type SharedCodeParts } from '#roles/border/shared-code.ts';
 import { withdrawCancelled } from '#roles/border/withdrawing.ts';
@@ -27,7 +28,7 @@ import { type AgentHandler, toAgentHandler } from '#roles/general/workflow/runne
 import type { Orchestrator } from '#roles/orchestrator/orchestrator.ts';
 import { canAccept } from '#roles/policy/pressure.ts';
 import type { ChangeLoader } from '#roles/ports/forge/shareable-change.ts';
-import type { Border } from '#roles/ports/orgs/border.ts';
+import type { Border, Rejections } from '#roles/ports/orgs/border.ts';
 import type { Credentials } from '#roles/ports/orgs/credentials.ts';
 import type { OrgPolicy } from '#roles/ports/orgs/org-policy.ts';
 import type { Meter } from '#roles/ports/runtime.ts';
@@ -51,8 +52,8 @@ export interface OrgWorkParts extends ReviewNoteParts {
 }
 
 export interface OrgWork extends BorrowedGenerals {
-  /** Returns the partner org whose approval this task awaits, if any. */
-  awaitedPartner(task: Parameters<PartnerApprovals['awaitedOrg']>[0]): string | undefined;
+  /** Returns the tasks of a partner that this node has recently rejected. */
+  rejectionsOf(org: string): Rejections | undefined;
   quotasOf(org: string): PartnerQuotas;
   start(): Promise<void>;
   stop(): Promise<void>;
@@ -85,7 +86,7 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
   const { card, replica: journal, store, runtime } = core;
   const { policy, border } = parts;
   const logs = { journal, tables: store.tables, runtime };
-  const undecided = new PartnerApprovals({ border });
+  const undecided = new PartnerApprovals({ border, runtime });
   const handlers = new Map<string, AgentHandler>();
   // Keeps the generals of removed partners, whose tasks must still be cancelled there.
   const orgs = new Map<string, string>();
@@ -105,9 +106,10 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
   const shutdown = new AbortController();
   withdrawCancelled({ ...logs, border, orgOf: (name) => orgs.get(name), signal: shutdown.signal });
   const storeEvent = createEventStorer(parts.orchestrator);
-  const quotas = servePartners(core, parts, storeEvent);
+  const rejected = new RejectedOffers({ policy, runtime });
+  const quotas = servePartners(core, { ...parts, rejected }, storeEvent);
 
-  const approve: AgentHandler = createApprovalHandler({
+  const approval = createApprovalWorkflow({
     store: storeEvent,
     isAccepted: (event) => {
       const { lentTo } = event.data;
@@ -120,7 +122,7 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
   let offers: readonly OfferedGeneral[] = [];
   const refreshOffers = () => {
     handlers.clear();
-    handlers.set(APPROVAL_GENERAL, approve);
+    handlers.set(APPROVAL_GENERAL, toAgentHandler(approval));
     for (const { org, general: name, offered } of others) {
       const workflow = createBorrowingWorkflow(
         { self: card.org, org, general: name },
@@ -152,7 +154,7 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
 
   return {
     ...borrowed,
-    awaitedPartner: (task) => undecided.awaitedOrg(task),
+    rejectionsOf: (org) => rejected.of(org),
     quotasOf: (org) => {
       const isLending = policy.orgs().some(({ name, acceptsNothing }) => name === org && !acceptsNothing);
       return {
@@ -179,7 +181,11 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
 }
 
 /** Starts serving the requests of partner orgs. */
-function servePartners(core: OrgWorkCore, parts: OrgWorkParts, store: (event: MeshEvent) => Promise<void>): Quotas {
+function servePartners(
+  core: OrgWorkCore,
+  parts: OrgWorkParts & { readonly rejected: RejectedOffers },
+  store: (event: MeshEvent) => Promise<void>,
+): Quotas {
   const { card, replica: journal, runtime, roster } = core;
   const { policy, credentials, border, counter } = parts;
   const logs = { journal, tables: core.store.tables, runtime };
@@ -211,6 +217,7 @@ function servePartners(core: OrgWorkCore, parts: OrgWorkParts, store: (event: Me
         loadPatch: async (event, slot) => (await loadLentRunEnd(event, slot, { ...logs, blobs, texts }))?.patch,
       }),
       shareCode: codeFor,
+      rejected: parts.rejected,
       pass: (from, offer) => counter.pass(from, offer),
       newKey: () => randomBytes(32),
       mayAccept: () => canAccept(core.pressure.now),

@@ -9,7 +9,7 @@ import type { ServiceBacklog } from '#roles/ports/endpoints.ts';
 import type { FailingHook } from '#roles/ports/ingest.ts';
 import type { DuplicateNode, Member } from '#roles/ports/mesh/roster.ts';
 import type { RetiringModel } from '#roles/ports/models/model.ts';
-import type { PartnerState } from '#roles/ports/orgs/border.ts';
+import type { PartnerState, Rejections } from '#roles/ports/orgs/border.ts';
 import type { KnownNode } from '#roles/replica/queries/nodes/known-nodes.ts';
 import type { RetentionHold } from '#roles/replica/retention/holds.ts';
 import type { Task } from '#roles/replica/tables/event-history.ts';
@@ -226,6 +226,7 @@ export interface PartnerFacts {
   /** By org. */
   readonly quotas?: ReadonlyMap<string, PartnerQuotas>;
   readonly states: readonly PartnerState[];
+  readonly rejections?: readonly Rejections[];
   /** This org's entry in their policies. */
   readonly own: { readonly org: string; readonly network: string };
 }

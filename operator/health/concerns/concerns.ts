@@ -39,7 +39,7 @@ import {
   checkUndeliveredWork,
   checkUnlistedNodes,
 } from './mesh.ts';
-import { checkAbsentPartners, checkPartnerQuotas } from './partners.ts';
+import { checkAbsentPartners, checkPartnerQuotas, checkRejectedOffers } from './partners.ts';
 import { checkRetentionHolds } from './retention.ts';
 import { checkReconciliation, checkStalledReviews } from './reviews.ts';
 import { checkRevocations } from './revocations.ts';
@@ -134,6 +134,7 @@ const NODE_CHECKS: Checks = {
   revocations: checkRevocations,
   'absent-partners': checkAbsentPartners,
   'partner-quotas': checkPartnerQuotas,
+  'rejected-offers': checkRejectedOffers,
   'name-collisions': checkNameCollisions,
   'missing-copies': checkMissingCopies,
   'late-copies': checkLateCopies,

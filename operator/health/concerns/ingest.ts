@@ -95,10 +95,11 @@ export function checkMissingCopies({ self, members, copiesWanted, uptimeMs }: Co
   return [error('ingest', problem, 'Start another node, fix the connection to it, or set ingest.ack to "auto".')];
 }
 
-export function checkLateCopies({ areCopiesLate }: ConcernFacts): Concern[] {
-  if (!areCopiesLate) return [];
-  const problem =
-    'copies are late: accepted events are only on this disk, because no connected node has stored them yet';
+export function checkLateCopies({ areCopiesLate, known = [], self }: ConcernFacts): Concern[] {
+  const peers = known.filter(({ card }) => card.org === self.org && card.peer !== self.peer);
+  // A node whose peers are all forgotten is a single node, which expects no copy.
+  if (!areCopiesLate || (peers.length > 0 && peers.every(({ isForgotten }) => isForgotten))) return [];
+  const problem = 'copies are late: accepted events are only on this disk, because no other node has stored them yet';
   const fix = 'Run `mindmesh peers`, and check the load, the disks and the connections of the other nodes.';
   return [warning('ingest', problem, fix)];
 }

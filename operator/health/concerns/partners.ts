@@ -1,3 +1,4 @@
+import { plural } from '#lib/plural.ts';
 import type { Concern } from '#protocols/api/operator.ts';
 import type { Member } from '#roles/ports/mesh/roster.ts';
 import type { ConnectionProblem, PartnerState } from '#roles/ports/orgs/border.ts';
@@ -41,6 +42,14 @@ export function checkPartnerQuotas({ partners }: Pick<ConcernFacts, 'partners'>)
   });
 }
 
+export function checkRejectedOffers({ partners }: Pick<ConcernFacts, 'partners'>): Concern[] {
+  return (partners?.rejections ?? []).map(({ org, count, reason }) => {
+    const problem = `this node rejected ${plural(count, 'task')} of the partner ${org}, most recently because ${reason}`;
+    const fix = `To accept such tasks, change orgs.${org} in orgs.yaml. Otherwise ask ${org} to stop sending them.`;
+    return withSubject(org, warning('partners', problem, fix));
+  });
+}
+
 /** A partner that dials in needs only one of our orchestrators. */
 export function isConnectedElsewhere(
   { name, hasAddresses, obstacles }: PartnerState,
@@ -54,6 +63,7 @@ export function isConnectedElsewhere(
 
 /** Most informative causes first. */
 const CAUSES: readonly ConnectionProblem['cause'][] = [
+  'ended',
   'no-credential',
   'closed',
   'credential',
@@ -84,6 +94,11 @@ function describeSilence(org: string): PartnerDiagnosis {
 function explainObstacle(org: string, obstacle: ConnectionProblem, own: PartnerFacts['own']): PartnerDiagnosis {
   const { cause, detail } = obstacle;
   switch (cause) {
+    case 'ended':
+      return {
+        problem: 'it has ended the partnership',
+        fix: `Remove ${org} from orgs.yaml and from your routes. Until then, every task for ${org} is cancelled.`,
+      };
     case 'no-credential':
       return {
         problem: 'this node has no credential, so its port for partner orgs is closed',
@@ -115,7 +130,7 @@ function explainObstacle(org: string, obstacle: ConnectionProblem, own: PartnerF
     case 'unreachable':
       return {
         problem: detail,
-        fix: `Correct the addresses of ${org} in orgs.yaml. If they are right, ask ${org} to open that port: its orchestrator only listens when it has a credential and an orgs.yaml.`,
+        fix: `Correct the addresses of ${org} in orgs.yaml. If they are right, ask ${org} to open that port: its orchestrator only listens when it has a credential and an orgs.yaml that names a partner.`,
       };
   }
 }

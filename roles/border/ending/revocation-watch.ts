@@ -2,7 +2,7 @@ import type { PeerId } from '#protocols/ids.ts';
 import { type QueueRuntime, WorkQueue } from '../../background/work-queue.ts';
 import type { Member } from '../../ports/mesh/roster.ts';
 import type { OrgPolicy } from '../../ports/orgs/org-policy.ts';
-import { cancelRevokedTasks, type RevokedTasksParts } from './revoked-tasks.ts';
+import { cancelPartnerTasks, cancelRevokedTasks, type RevokedTasksParts } from './revoked-tasks.ts';
 
 export interface RevocationWatchOptions {
   readonly self: PeerId;
@@ -59,17 +59,27 @@ export class RevocationWatch {
     return this.#queue.stop();
   }
 
+  /** Ends the tasks of a partner that has ended the partnership. It does so only when all its orchestrators agree. */
+  partnerLeft(org: string): void {
+    const cancel = () => cancelPartnerTasks(org, { foreignRules: this.#listForeignRules() }, this.#parts);
+    this.#queue.schedule(`left ${org}`, cancel, { delayMs: 0, facts: { org } });
+  }
+
+  #listForeignRules(): string[] {
+    return this.#options.routes.filter(({ orgs }) => orgs?.includes('self') === false).map(({ name }) => name);
+  }
+
   #schedule(delayMs: number): void {
     for (const { name } of this.#parts.policy.orgs()) this.#formerOrgs.add(name);
     this.#queue.schedule('sweep', () => this.#sweep(), { delayMs, facts: {} });
   }
 
   async #sweep(): Promise<void> {
-    const { self, routes } = this.#options;
+    const { self } = this.#options;
     if (!this.#parts.isReady() || !this.#isAgreed()) return this.#schedule(RETRY_MS);
     const options = {
       formerOrgs: [...this.#formerOrgs],
-      foreignRules: routes.filter(({ orgs }) => orgs?.includes('self') === false).map(({ name }) => name),
+      foreignRules: this.#listForeignRules(),
       // A node that has just joined knows nothing about who was a partner.
       writtenBy: this.#hasSeenChange ? undefined : self,
     };

@@ -29,25 +29,59 @@ interface RevokedTask extends OrderedTask {
   readonly by: string;
 }
 
+/** @param from the partner that sent the event; undefined for an event of this org */
+type TaskFinder = (history: EventHistory, from: string | undefined) => RevokedTask[];
+
+interface TaskSearch {
+  /** Of the ids of the events. */
+  readonly prefix: string;
+  readonly isConcerned: (id: EventId) => boolean;
+  readonly find: TaskFinder;
+}
+
 /**
  * Cancels the open tasks that the policy no longer covers: those lent to or borrowed from a removed partner, and those
  * that await an approval although no rule accepts them any more. Idempotent.
  */
 export async function cancelRevokedTasks(options: RevokedTasksOptions, parts: RevokedTasksParts): Promise<void> {
-  const { journal, tables, policy, runtime } = parts;
+  const { tables, policy } = parts;
   const removed = options.formerOrgs.filter((org) => !isNamed(org, policy));
   const isConcerned = (id: EventId) =>
     options.writtenBy === undefined ||
     listRecordPositions(id, tables).some(({ origin }) => origin === options.writtenBy);
-  for await (const [key] of eachRow(tables, 'open', { prefix: removed.length === 0 ? 'org-' : '' })) {
+  const find: TaskFinder = (history, from) =>
+    from === undefined
+      ? removed.flatMap((org) => findBorrowedTasks(history, org, { ...options, removed, by: describeRemoval(org) }))
+      : findLentTasks(history, from, policy);
+  await cancelOpenTasks({ prefix: removed.length === 0 ? 'org-' : '', isConcerned, find }, parts);
+}
+
+/** Cancels the open tasks of both directions with a partner that has ended the partnership. Idempotent. */
+export function cancelPartnerTasks(
+  org: string,
+  { foreignRules }: Pick<RevokedTasksOptions, 'foreignRules'>,
+  parts: RevokedTasksParts,
+): Promise<void> {
+  const by = describeDeparture(org);
+  const find: TaskFinder = (history, from) =>
+    from === undefined
+      ? findBorrowedTasks(history, org, { foreignRules, removed: [org], by })
+      : selectTasksForOrder(history, 'cancel').map((task) => ({ ...task, by }));
+  const isConcerned = (id: EventId) => (parseRequestingOrg(id) ?? org) === org;
+  return cancelOpenTasks({ prefix: '', isConcerned, find }, parts);
+}
+
+/** Completes "cancelled by". */
+export function describeDeparture(org: string): string {
+  return `${org}, which has ended the partnership`;
+}
+
+async function cancelOpenTasks({ prefix, isConcerned, find }: TaskSearch, parts: RevokedTasksParts): Promise<void> {
+  const { journal, tables, runtime } = parts;
+  for await (const [key] of eachRow(tables, 'open', { prefix })) {
     const id = EventIdSchema.parse(key);
     if (!isConcerned(id)) continue;
-    const history = await loadEventHistory(id, parts);
-    const from = parseRequestingOrg(id);
-    const revoked =
-      from === undefined
-        ? removed.flatMap((org) => findBorrowedTasks(history, org, { ...options, removed }))
-        : findLentTasks(history, from, policy);
+    const revoked = find(await loadEventHistory(id, parts), parseRequestingOrg(id));
     for (const { by, ...task } of new Map(revoked.map((each) => [each.slot, each])).values()) {
       const records = buildOrderRecords(task, { order: 'cancel', by, at: timestamp(runtime) });
       await Promise.all(records.map((record) => journal.append(record)));
@@ -76,9 +110,8 @@ function findLentTasks(history: EventHistory, from: string, policy: RevokedTasks
 function findBorrowedTasks(
   { eventId, tasks, distribution }: EventHistory,
   org: string,
-  { foreignRules, removed }: RevokedTasksOptions & { readonly removed: readonly string[] },
+  { foreignRules, removed, by }: Record<'foreignRules' | 'removed', readonly string[]> & { readonly by: string },
 ): RevokedTask[] {
-  const by = describeRemoval(org);
   const isAtOrg = (general: string) => general.endsWith(borrowedName('', org));
   const placed = tasks.filter((task) => !isEnded(task) && task.plan.own !== true && isAtOrg(task.general));
   const waiting = (distribution?.waiting ?? []).filter(({ general, rule = '', absentOrgs = [] }) => {

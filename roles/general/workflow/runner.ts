@@ -92,10 +92,8 @@ export class WorkflowRunner {
       .filter((record) => record !== undefined);
   }
 
-  /** Saves a checkpoint even if the step before did not, so that the same execution can continue from here. */
   async #park({ wait, awaited }: Wait, position: Checkpoint, session: Session | undefined): Promise<Wait> {
-    const { step, turn } = session?.position ?? {};
-    if (step !== position.step || turn !== position.turn) await session?.save(position);
+    await session?.park(position, wait);
     return { wait, awaited };
   }
 

@@ -14,6 +14,7 @@ import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { loadFacts } from '../../replica/queries/event-histories.ts';
 import { getRow, type Row, rangeRows } from '../../replica/tables/rows.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
+import type { WaitKind } from './waits.ts';
 
 /** The task that a session belongs to. */
 export interface SessionTask {
@@ -160,6 +161,17 @@ export class Session {
     ]);
   }
 
+  /** Records what the task waits for, with a checkpoint from which the same execution continues. */
+  async park({ step, turn, state }: Checkpoint, parkedFor: WaitKind): Promise<void> {
+    const last = this.#last;
+    if (last?.step === step && last.turn === turn) {
+      const { resumed, stateRef, setId } = last;
+      return this.#append({ step, turn, resumed, state: last.state, stateRef, setId, parkedFor });
+    }
+    const stored = await this.#storeState(state, step);
+    if (stored) await this.#append({ step, turn, resumed: 0, setId: this.#setId, ...stored, parkedFor });
+  }
+
   /**
    * Returns a state as its record stores it; undefined if it is too large even for a blob: a crash then repeats the
    * step.
@@ -193,7 +205,7 @@ export class Session {
   }
 
   async #append(
-    fields: Pick<SessionRecord, 'step' | 'turn' | 'resumed' | 'state' | 'stateRef' | 'setId' | 'endedAt'>,
+    fields: Pick<SessionRecord, 'step' | 'turn' | 'resumed' | 'state' | 'stateRef' | 'setId' | 'parkedFor' | 'endedAt'>,
   ): Promise<void> {
     const { task, attempt } = this.#options;
     const { eventId, slot, general, subject } = task;

@@ -204,7 +204,7 @@ function hasNewCandidate(old: SlotPlan, revised: SlotPlan): boolean {
  */
 export function endWaiting(previous: DistributionRecord, at: number, ended = previous.waiting): DistributionRecord {
   const waiting = previous.waiting.filter((each) => !ended.includes(each));
-  const slots = ended.map(({ reason: _reason, absentOrgs: _absentOrgs, ...base }) => ({
+  const slots = ended.map(({ reason: _reason, ...base }) => ({
     slot: buildSlotId(base.general, base.cluster),
     ...base,
     candidates: [],

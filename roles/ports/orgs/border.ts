@@ -6,7 +6,7 @@ import type { CredentialHolder } from './credentials.ts';
 export interface Border {
   /**
    * Sends a request to a node of the org, dialling it if no connection is open. A partner that was just removed gets
-   * only cancellations, and is not dialled.
+   * only cancellations, and is not dialled. For a partner that has ended the partnership, the reply is `ENDED_REPLY`.
    * @throws MeshError `org-unreachable`, `org-unknown`
    */
   ask(org: string, request: BorderRequest, signal: AbortSignal): Promise<BorderReply>;
@@ -20,6 +20,7 @@ export interface Border {
 /** What keeps another org and this node from connecting. */
 export interface ConnectionProblem {
   /**
+   * - ended: the partner has ended the partnership, and has not connected again
    * - no-credential, closed: the border of this node is not open
    * - credential: this node rejects the partner's credential
    * - refused: the partner disconnects after receiving this node's credential; it never says why (T1)
@@ -27,7 +28,15 @@ export interface ConnectionProblem {
    * - unanswered: the address accepts the connection, but no handshake follows
    * - unreachable: the address does not accept the connection
    */
-  readonly cause: 'no-credential' | 'closed' | 'credential' | 'refused' | 'outside' | 'unanswered' | 'unreachable';
+  readonly cause:
+    | 'ended'
+    | 'no-credential'
+    | 'closed'
+    | 'credential'
+    | 'refused'
+    | 'outside'
+    | 'unanswered'
+    | 'unreachable';
   readonly detail: string;
   /** With the cause `credential`, if the rejection has a specific fix. */
   readonly reason?: CredentialRejection;
@@ -44,4 +53,12 @@ export interface PartnerState {
   /** This node dials it. Otherwise that org has to dial. */
   readonly hasAddresses: boolean;
   readonly obstacles: readonly ConnectionProblem[];
+}
+
+/** The offers of a partner that this node has recently rejected. */
+export interface Rejections {
+  readonly org: string;
+  readonly count: number;
+  /** Of the latest rejection, as the partner has received it. */
+  readonly reason: string;
 }

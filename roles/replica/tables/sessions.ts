@@ -16,10 +16,10 @@ export const SESSIONS: Projection = {
 };
 
 function projectCheckpoint({ record, position }: EntryOf<'session'>, rows: RowReader): readonly TableOp[] {
-  const { at, sessionId, eventId, slot, general, subject, attempt, step, turn, resumed, stateRef } = record;
+  const { at, sessionId, eventId, slot, general, subject, attempt, step, turn, resumed, stateRef, parkedFor } = record;
   const key = tableKey(eventId, slot);
   if ((rows.get('sessionEnds', key) ?? 0) >= attempt) return [];
-  const progress = { attempt, step, turn, resumed, ...omitUndefined({ stateRef }) };
+  const progress = { attempt, step, turn, resumed, ...omitUndefined({ stateRef, parkedFor }) };
   const row = { ...position, at, sessionId, eventId, slot, general, subject, ...progress };
   return isLater(row, rows.get('sessions', key)) ? [put('sessions', key, row)] : [];
 }

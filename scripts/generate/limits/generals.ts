@@ -36,6 +36,7 @@ import { MAX_DEFAULTS_BYTES } from '../../../protocols/repositories/review-defau
 import { MAX_CAMPAIGN_REPOSITORIES } from '../../../protocols/work/campaign.ts';
 import { MAX_STARTS_PER_HOUR } from '../../../protocols/work/triggers.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../../roles/aggregator/gitea/completer.ts';
+import { PARTNER_ABSENCE_MS } from '../../../roles/border/partner-approvals.ts';
 import { BACKGROUND_BUDGET } from '../../../roles/models/budget.ts';
 import { MAX_ACTIVITY_ITEMS } from '../../../roles/ports/forge/activity.ts';
 import { characters, count, duration, filesAndSize, type Limits, size } from './limit.ts';
@@ -128,6 +129,11 @@ export const GENERAL_LIMITS: Limits = {
       'The least relevant files are omitted, and the result is partial.',
     ],
     ['Patch from a partner', size(BORDER_LIMITS.patchBytes), 'The patch is not delivered.'],
+    [
+      'Absence of a partner whose approval a task awaits',
+      duration(PARTNER_ABSENCE_MS),
+      'The task is retried until `routing.deadline`, and then becomes a dead letter.',
+    ],
     ['Lifetime of an issuing key', duration(CREDENTIAL_TIMES.issuingKey * 1_000), 'Credentials are no longer renewed.'],
     ['Lifetime of a credential', duration(CREDENTIAL_TIMES.node * 1_000), 'Partners reject the node.'],
     [

@@ -4,7 +4,7 @@ import { LIMITS } from '../../../daemon/adapters/mesh/border/limits.ts';
 import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import { parsePeerId } from '../../../protocols/ids.ts';
-import { BORDER_LIMITS, type BorderReply, type BorderRequest } from '../../../protocols/orgs/border.ts';
+import { BORDER_LIMITS, type BorderReply, type BorderRequest, ENDED_REPLY } from '../../../protocols/orgs/border.ts';
 import { testOrg } from '../../fakes/orgs.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { stopEverything } from '../mesh-of.ts';
@@ -217,6 +217,22 @@ test('border / validity / an org that the policy no longer names is sent nothing
     refusedAs('globex'),
   );
   await assert.rejects(called.border.ask('acme', GENERALS, never), (error) => hasCode(error, 'org-unknown'));
+});
+
+test('border / validity / a removed partner learns of the end and is disconnected, until it is named again', async () => {
+  const [caller, called] = await pair();
+  await caller.border.ask('globex', GENERALS, never);
+  called.know([initech]);
+  called.border.releaseRemoved();
+  await waitFor('the disconnection', () => caller.border.connections().get('globex') === 0, LIMITS.farewellMs / 2);
+  assert.deepEqual(caller.border.partners()[0]?.obstacles, [{ cause: 'ended', detail: '' }]);
+  assert.deepEqual(await caller.border.ask('globex', GENERALS, never), ENDED_REPLY);
+  called.know([acme]);
+  await waitFor('the next call', async () => {
+    assert.deepEqual(await caller.border.ask('globex', GENERALS, never), refusedAs('acme'));
+    return true;
+  });
+  assert.deepEqual(caller.border.partners()[0]?.obstacles, []);
 });
 
 test('border / port / it is open only with a policy that names an org and a credential', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventsFilter } from '../../../operator/events/list.ts';
-import { Queries, type QueriesParts } from '../../../operator/queries.ts';
+import { Queries } from '../../../operator/queries.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { effectKey } from '../../../protocols/effects/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
@@ -19,6 +19,7 @@ import {
   eventId,
   eventRecord,
   SLOT,
+  sessionRecord,
   settledRecord,
   startedRecord,
   statusRecord,
@@ -33,18 +34,14 @@ const MEMBERS = [memberOf('node', { offers: ['security-general'] }), memberOf('b
 const ABOUT = 1_234;
 
 /** A node whose log holds these records, and what can be asked of it. */
-async function asked(
-  records: readonly MeshRecord[],
-  orchestrator?: { offers: readonly OfferNote[]; owner: PeerId },
-  others: Pick<QueriesParts, 'awaitedPartner'> = {},
-) {
+async function asked(records: readonly MeshRecord[], orchestrator?: { offers: readonly OfferNote[]; owner: PeerId }) {
   const { replica, disk, runtime } = await startedNode('node');
   const roster = { members: () => MEMBERS, onChange: () => {} };
   const parts = { journal: replica, tables: disk, runtime, roster, openEvents: () => ABOUT };
   const deciding = orchestrator && {
     orchestrator: { offersOf: () => orchestrator.offers, ownerOf: () => orchestrator.owner },
   };
-  const queries = new Queries({ self: NODE }, { ...parts, ...deciding, ...others });
+  const queries = new Queries({ self: NODE }, { ...parts, ...deciding });
   await Promise.all(records.map((record) => replica.append(record)));
   return { queries, replica };
 }
@@ -146,7 +143,10 @@ test('operator / explain / names, offers and the owner come from who can tell', 
 
 test('operator / explain / says which person an open task waits for, until somebody has decided', async () => {
   const open = [eventRecord(1), distributionRecord(1, [NODE]), startedRecord(1)];
-  const lent = await asked(open, undefined, { awaitedPartner: () => 'globex' });
+  const general = 'security-general-at-globex';
+  const slots = distributionRecord(1, [NODE]).slots.map((slot) => ({ ...slot, general }));
+  const borrowed = [eventRecord(1), distributionRecord(1, [NODE], { slots }), startedRecord(1)];
+  const lent = await asked([...borrowed, sessionRecord(1, { general, parkedFor: 'partner' })]);
   assert.deepEqual((await lent.queries.explain(eventId(1))).tasks[0]?.awaits, { org: 'globex' });
   const text = { subject: 'org/acme/x', textHash: 'f'.repeat(64) };
   const question = { eventId: eventId(1), slot: SLOT, key: effectKey(eventId(1), SLOT, 'lend'), what: 'w', ...text };

@@ -4,7 +4,7 @@ import { ThrottledLog } from '#lib/throttled-log.ts';
 import { abortable } from '#lib/timeout.ts';
 import { asMeshError, errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import type { PeerId } from '#protocols/ids.ts';
-import type { BorderReply, BorderRequest } from '#protocols/orgs/border.ts';
+import { type BorderReply, type BorderRequest, ENDED_REPLY, FAREWELL } from '#protocols/orgs/border.ts';
 import type { Credential, SignedRevocations } from '#protocols/orgs/credential.ts';
 import { CREDENTIAL_REJECTIONS } from '#protocols/orgs/credential.ts';
 import { decodeHello, encodeHello } from '#protocols/wire/border-frames.ts';
@@ -43,6 +43,8 @@ export interface BorderParts {
   readonly policy: Pick<OrgPolicy, 'orgs' | 'onChange'>;
   readonly runtime: Runtime;
   readonly meter: Meter;
+  /** Called when a partner reports that it has ended the partnership. */
+  readonly left?: (org: string) => void;
 }
 
 /** The border of this node. It is closed while the policy names no org or this node has no credential. */
@@ -56,7 +58,7 @@ export interface BorderNode extends Border {
   /** Number of open connections with each org that the policy names. */
   connections(): ReadonlyMap<string, number>;
   partners(): readonly PartnerState[];
-  /** Call when the tasks of removed partners are cancelled. Disconnects those partners shortly afterwards. */
+  /** Call when the tasks of removed partners are cancelled. Sends those partners the last message, and disconnects them. */
   releaseRemoved(): void;
 }
 
@@ -102,6 +104,8 @@ export class OrgBorder implements BorderNode {
   readonly #handshakes = new WeakMap<OrgConnection, HandshakeState>();
   /** When each connection with a removed partner is closed, in monotonic milliseconds. */
   readonly #closesAt = new Map<OrgConnection, number>();
+  /** Partners that have ended the partnership, until they connect again. */
+  readonly #left = new Set<string>();
   #handler: BorderRequestHandler = async () => ({ type: 'busy', retryAfterMs: 60_000 });
   #host: OpenHost | undefined;
   #running = false;
@@ -156,6 +160,8 @@ export class OrgBorder implements BorderNode {
       return reply;
     } catch (error) {
       count(signal.aborted ? 'aborted' : hasCode(error, 'org-unreachable') ? 'unreachable' : 'error');
+      // The partner is still dialled first, because it may have resumed the partnership.
+      if (this.#left.has(org) && hasCode(error, 'org-unreachable')) return ENDED_REPLY;
       throw error;
     }
   }
@@ -194,11 +200,34 @@ export class OrgBorder implements BorderNode {
 
   releaseRemoved(): void {
     const latest = this.#parts.runtime.monotonic() + LIMITS.farewellMs;
-    for (const [connection, at] of this.#closesAt) this.#closesAt.set(connection, Math.min(at, latest));
+    for (const [connection, at] of this.#closesAt) {
+      this.#closesAt.set(connection, Math.min(at, latest));
+      void this.#sendFarewell(connection);
+    }
     this.#check();
   }
 
+  /** A partner that does not confirm is disconnected when its time is up. */
+  async #sendFarewell(connection: OrgConnection): Promise<void> {
+    const reply = await connection.ask(FAREWELL, new AbortController().signal).catch(() => undefined);
+    if (reply?.type !== 'refused' || !reply.ended) return;
+    const { org, peer } = connection.holder;
+    this.#parts.runtime.log.info({ org, peer }, 'the removed partner confirmed the end of the partnership');
+    connection.close('the partnership has ended');
+    this.#check();
+  }
+
+  async #answer(from: CredentialHolder, request: BorderRequest, signal: AbortSignal): Promise<BorderReply> {
+    if (request.type !== 'cancel' || !request.ended) return this.#handler(from, request, signal);
+    if (this.#isKnown(from.org) && !this.#left.has(from.org)) {
+      this.#left.add(from.org);
+      this.#parts.left?.(from.org);
+    }
+    return ENDED_REPLY;
+  }
+
   #listObstacles(org: KnownOrg): ConnectionProblem[] {
+    if (this.#left.has(org.name)) return [{ cause: 'ended', detail: '' }];
     if (this.#parts.credentials.own() === undefined) return [{ cause: 'no-credential', detail: '' }];
     if (this.#host === undefined && this.#listenProblem !== undefined)
       return [{ cause: 'closed', detail: this.#listenProblem }];
@@ -249,6 +278,7 @@ export class OrgBorder implements BorderNode {
     this.#cancelCheck?.();
     const { policy, runtime } = this.#parts;
     this.#seenAt = new Map(policy.orgs().map(({ name }) => [name, this.#seenAt.get(name) ?? runtime.monotonic()]));
+    for (const org of this.#left) if (!this.#isKnown(org)) this.#left.delete(org);
     this.#closeInvalid();
     const delayMs = Math.min(LIMITS.checkMs, ...[...this.#closesAt.values()].map((at) => at - runtime.monotonic()));
     if (this.#running) this.#cancelCheck = runtime.after(delayMs, () => this.#check());
@@ -446,9 +476,13 @@ export class OrgBorder implements BorderNode {
     const maxConnections = Math.max(1, Math.min(LIMITS.connectionsOfOrg, fairShare));
     if (this.#listConnections(holder.org).length >= maxConnections)
       throw borderRefusedError(holder.peer, `its org has reached the limit of ${maxConnections} connections`);
-    const share = this.#limiters.getOrInsertComputed(holder.org, () => new OrgLimiter(this.#handler, this.#parts));
+    const share = this.#limiters.getOrInsertComputed(
+      holder.org,
+      () => new OrgLimiter((...request) => this.#answer(...request), this.#parts),
+    );
     const admittedAt = runtime.monotonic();
     this.#obstacles.forget(holder.org);
+    this.#left.delete(holder.org);
     const ended = () => {
       this.#open.delete(connection);
       this.#closesAt.delete(connection);

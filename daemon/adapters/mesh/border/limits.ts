@@ -30,7 +30,7 @@ export const LIMITS = {
    * orchestrators to load the policy, which takes up to two minutes in Kubernetes.
    */
   removalMs: 180_000,
-  /** The time in which the removed partner then receives the cancellations. */
+  /** compat: 0.6.0 does not confirm the last message, and needs this time to poll for the cancellations. */
   farewellMs: 15_000,
   /** One stream for frames, and a few for pings. Each can buffer 256 KiB. */
   streams: 4,

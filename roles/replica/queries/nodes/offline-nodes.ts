@@ -1,4 +1,5 @@
 import type { PeerId } from '#protocols/ids.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import { findAwaitedEndpoint, presenceIntervalMs } from '#protocols/presence.ts';
 import { LEASE_MS } from '#protocols/work/dispatch.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
@@ -36,11 +37,18 @@ function isServiceDown(peer: PeerId, general: string, { roster }: OfflineNodePar
   return member !== undefined && findAwaitedEndpoint(member.presence, general) !== undefined;
 }
 
-/** Adds what the state of a review needs to report offline nodes and services. */
+/** Whether a live node has no connection to the partner that lends a general. */
+function isLenderDisconnected(peer: PeerId, general: string, { roster }: OfflineNodeParts): boolean {
+  const member = roster?.members().find((each) => each.peer === peer);
+  return member?.live === true && !member.presence.partners?.some((org) => general.endsWith(borrowedName('', org)));
+}
+
+/** Adds what the state of a review needs to report offline nodes, services and partners. */
 export function withOfflineNodes<Parts extends OfflineNodeParts>(parts: Parts) {
   return {
     ...parts,
     isLongOffline: (peer: PeerId) => isLongOffline(peer, parts),
     isServiceDown: (peer: PeerId, general: string) => isServiceDown(peer, general, parts),
+    isLenderDisconnected: (peer: PeerId, general: string) => isLenderDisconnected(peer, general, parts),
   };
 }

@@ -100,6 +100,15 @@ test('operator / concerns / a first node whose peers are down is not advised to 
   assert.match(fixOf({ ...general, live: false }), /^Start the other nodes/);
 });
 
+test('operator / concerns / copies stay late while the peer is offline, until it is forgotten (I1)', async () => {
+  const known = await loadKnownNodes([memberOf('peer', {}, { live: false })], new MemoryDisk());
+  const isWarned = (isForgotten: boolean) =>
+    findConcerns({ ...HEALTHY, areCopiesLate: true, known: known.map((node) => ({ ...node, isForgotten })) }).some(
+      ({ problem }) => problem.startsWith('copies are late'),
+    );
+  assert.deepEqual([isWarned(false), isWarned(true)], [true, false]);
+});
+
 test('operator / concerns / generals whose node has stopped need that node, not another configuration', async () => {
   const left = memberOf('generals-0', { offers: ['security-general'] }, { live: false, presence: { draining: true } });
   const known = await loadKnownNodes([left], new MemoryDisk());

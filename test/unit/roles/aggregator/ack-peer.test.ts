@@ -25,14 +25,14 @@ function build(
         asked.push({ seq, peers, answer });
         runtime.after(withinMs, () => answer(false));
       }),
-    has: () => false,
-    hasPeer: () => true,
+    has: (): boolean => false,
+    hasPeer: (): boolean => true,
     newest: () => assert.fail('a delivery waits for its own record'),
   };
   const acknowledger = new Acknowledger({ ack }, { copies, runtime, meter: silentMeter });
   const parts = { journal, tables: journal.tables, blobs: keeperOf(), runtime, meter: silentMeter, acknowledger };
   const matcher = new ActMatcher({ ...parts, isPolled: () => isPolled });
-  return { aggregator: new Aggregator(options, { ...parts, matcher }), journal, runtime, asked };
+  return { aggregator: new Aggregator(options, { ...parts, matcher }), journal, runtime, asked, copies, acknowledger };
 }
 
 const delivery = (id: string) =>
@@ -58,6 +58,17 @@ test('aggregator / ack peer / an event that is only on this disk is not acknowle
   );
   asked[0]?.answer(true);
   assert.deepEqual(await outcome, { status: 'accepted', eventId: 'github:a' });
+});
+
+test('aggregator / ack auto / copies are late until a peer has caught up, also while none is connected (I1)', async () => {
+  const { aggregator, asked, copies, acknowledger } = build({}, { ack: 'auto' });
+  const outcome = aggregator.admit(delivery('a'), 'github');
+  (await waitFor('the wait for a copy', () => asked[0])).answer(false);
+  await outcome;
+  copies.hasPeer = () => false;
+  assert.equal(acknowledger.areCopiesLate, true);
+  copies.has = () => true;
+  assert.equal(acknowledger.areCopiesLate, false);
 });
 
 test('aggregator / ack peer / no copy is requested before the record is on this disk', async () => {

@@ -4,14 +4,14 @@ import { buildSlotId } from '../../../../protocols/ids.ts';
 import type { SharedEvent } from '../../../../protocols/orgs/border.ts';
 import { borrowedName } from '../../../../protocols/orgs/lent-work.ts';
 import { APPROVAL_GENERAL } from '../../../../protocols/reserved-names.ts';
-import { createApprovalHandler } from '../../../../roles/border/approval-handler.ts';
+import { createApprovalWorkflow } from '../../../../roles/border/approval-workflow.ts';
 import { BorderHandler } from '../../../../roles/border/border-handler.ts';
 import { createBorrowingWorkflow } from '../../../../roles/border/borrowing.ts';
 import { PartnerApprovals } from '../../../../roles/border/partner-approvals.ts';
 import { Quotas } from '../../../../roles/border/quotas.ts';
 import { withdrawCancelled } from '../../../../roles/border/withdrawing.ts';
 import { requireApproval } from '../../../../roles/general/workflow/ask-approval.ts';
-import { type AgentHandler, toAgentHandler } from '../../../../roles/general/workflow/runner.ts';
+import { toAgentHandler } from '../../../../roles/general/workflow/runner.ts';
 import type { ChangeLoader } from '../../../../roles/ports/forge/shareable-change.ts';
 import type { Credentials } from '../../../../roles/ports/orgs/credentials.ts';
 import type { AcceptDecision, OrgPolicy, OrgQuota } from '../../../../roles/ports/orgs/org-policy.ts';
@@ -64,7 +64,6 @@ export async function borrower(
 ) {
   const card = cardOf('acme-1', { offers: [BORROWED] });
   const border = borders.of('acme', card.peer);
-  const undecided = new PartnerApprovals({ border });
   const blobs = aloneWith(new MemoryBlobs());
   const share: OrgPolicy['share'] = (org, general, event) =>
     rules.share?.(org, general, event) ?? { allowed: true, rule: 'pulls', event: sharedOf(event) };
@@ -72,6 +71,7 @@ export async function borrower(
     ...boot,
     card,
     borrowed: (logs) => {
+      const undecided = new PartnerApprovals({ ...logs, border });
       withdrawCancelled({ ...logs, border, orgOf: () => 'globex', signal: new AbortController().signal });
       const parts = { ...logs, border, undecided, blobs, policy: { share }, redact: maskSecrets };
       const workflow = createBorrowingWorkflow(
@@ -109,13 +109,13 @@ async function lender(borders: FakeBorders, rules: Rules) {
     blobs,
     templates: { render: (name, facts) => `${name} ${JSON.stringify(facts)}` },
     borrowed: (logs) => {
-      const approve: AgentHandler = createApprovalHandler({
+      const approval = createApprovalWorkflow({
         store,
         isAccepted: () => rules.accept?.allowed !== false,
-        ask: (question, context) => requireApproval(question, context, logs),
+        ask: (question, context: Parameters<typeof requireApproval>[1]) => requireApproval(question, context, logs),
       });
       return {
-        handlerOf: (general) => (general === APPROVAL_GENERAL ? approve : undefined),
+        handlerOf: (general) => (general === APPROVAL_GENERAL ? toAgentHandler(approval) : undefined),
         isDecided: () => true,
       };
     },

@@ -11,11 +11,13 @@ interface ApprovalVerdict {
   readonly reason?: string;
 }
 
+type ApprovalResult = Pick<Result, 'answer' | 'engine' | 'usage'>;
+
 interface ApprovalWait {
   readonly wait: 'approval';
 }
 
-export interface ApprovalHandlerParts<C> {
+export interface ApprovalWorkflowParts<C> {
   /** Returns the decision, or a wait until there is one. */
   readonly ask: (question: ApprovalQuestion, context: C) => Promise<ApprovalVerdict | ApprovalWait>;
   /** Whether the policy still accepts the task. Default: yes. */
@@ -25,15 +27,15 @@ export interface ApprovalHandlerParts<C> {
 }
 
 /**
- * Returns the handler of `approval-general`: asks a person of this org whether a general may work for another org. After
+ * Returns the workflow of `approval-general`: asks a person of this org whether a general may work for another org. After
  * an approval, the general gets an event of its own.
  */
-export function createApprovalHandler<C extends { readonly event: MeshEvent }>({
+export function createApprovalWorkflow<C extends { readonly event: MeshEvent }>({
   ask,
   store,
   isAccepted = () => true,
-}: ApprovalHandlerParts<C>) {
-  return async (_runner: unknown, context: C): Promise<Pick<Result, 'answer' | 'engine' | 'usage'> | ApprovalWait> => {
+}: ApprovalWorkflowParts<C>) {
+  const decide = async (_state: null, context: C): Promise<{ readonly end: ApprovalResult } | ApprovalWait> => {
     const { event } = context;
     if (event.data.lentTo === undefined) {
       throw new MeshError(
@@ -50,10 +52,12 @@ export function createApprovalHandler<C extends { readonly event: MeshEvent }>({
     const because = reason === undefined ? '' : `: ${reason}`;
     const revoked = verdict === 'approved' ? '. The task was not started, because orgs.yaml no longer accepts it' : '';
     const next = isDue ? `. The task continues as event ${toApprovedEventId(event.id)}` : revoked;
-    return {
+    const end: ApprovalResult = {
       answer: { summary: `${verdict} by ${by}${because}${next}`, findings: [], recommendations: [], confidence: 1 },
       engine: 'offline-rules',
       usage: { promptTokens: 0, completionTokens: 0, costUsd: 0 },
     };
+    return { end };
   };
+  return { begin: () => ({ step: 'decide', state: null }), decode: () => null, steps: { decide } };
 }
