@@ -113,8 +113,8 @@ const TABLE = {
     ],
   },
   gitea: {
-    about: 'the forge contract, webhooks, polling, init, automations and the commands of Slack on Gitea',
-    minutes: 9,
+    about: 'the forge contract, webhooks, polling, init, automations, partners and the commands of Slack on Gitea',
+    minutes: 13,
     isForRelease: true,
     paths: [
       'agents/automate/',

@@ -31,6 +31,10 @@ const BUSY_TASK = [`You are ${GENERAL}`, 'Event of kind issue_opened', BUSY_TITL
 const ANSWER = { summary: 'Orders fail.', findings: [FINDING], recommendations: [], confidence: 0.9 };
 /** Alertmanager repeats each firing alert throughout the upgrade. */
 const ALERT_ROUTE = { group_by: ['namespace'], group_wait: '1s', group_interval: '1s', repeat_interval: '2s' };
+const BOTH_WAYS = {
+  share: [{ kinds: ['issue_opened', 'question'], fields: 'text', private: true }],
+  accept: [{ generals: GENERAL, approval: 'none' }],
+};
 
 export type UpgradeScene = Awaited<ReturnType<typeof startUpgradeScene>>;
 
@@ -103,15 +107,18 @@ export async function startUpgradeScene(stack: AsyncDisposableStack) {
   return { acme, globex, lab, model, gate, transcript, alertmanager };
 }
 
-/** Lets `own` send issues and questions to the partner, and accept those of the partner. */
-async function allowPartner(own: DevMesh, partner: { org: string; mesh: DevMesh; port: number }): Promise<void> {
+/** Writes the `orgs.yaml` of `own`. By default, both orgs send each other issues and questions. */
+export async function allowPartner(
+  own: DevMesh,
+  partner: { org: string; mesh: DevMesh; port: number },
+  rules: object = BOTH_WAYS,
+): Promise<void> {
   const { data } = nodeFilePaths(partner.mesh.node('orchestrator').dir);
   const { keys } = (await readIssuer(join(data, 'org', ORG_FILES.issuer))) ?? assert.fail('no issuing key');
   const terms = {
     keys,
     addresses: [`127.0.0.1:${partner.port}`],
-    share: [{ kinds: ['issue_opened', 'question'], fields: 'text', private: true }],
-    accept: [{ generals: GENERAL, approval: 'none' }],
+    ...rules,
   };
   await writeFile(join(own.node('orchestrator').dir, 'orgs.yaml'), JSON.stringify({ orgs: { [partner.org]: terms } }));
 }

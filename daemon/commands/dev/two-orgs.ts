@@ -87,6 +87,7 @@ orgs:
       - name: public-pull-requests
         kinds: [pr_created, pr_closed]
         fields: [text, details, ids]
+        publish: true
 tests:
   - share: { org: globex, general: security-general, kind: pr_created, repository: acme/app }
     expect: allow

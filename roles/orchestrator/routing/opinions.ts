@@ -1,9 +1,9 @@
 // A partner stands in for a reviewer only if its findings are published. Otherwise the author of the pull request could
 // not see what decides the check, so the partner gives a second opinion, and the general of this org reviews as well.
 import { isBorrowedName } from '#protocols/orgs/lent-work.ts';
+import type { OfferedGeneral } from '#protocols/presence.ts';
 import { SELF } from '#protocols/work/route.ts';
 import { getOwnName, parsePartner } from '../../policy/asking/directory.ts';
-import type { OfferedGeneral } from '#protocols/presence.ts';
 import type { ShareDecision } from '../../ports/orgs/org-policy.ts';
 import type { Demand } from './demand.ts';
 import { chooseLender } from './distribution.ts';
