@@ -24,7 +24,7 @@ function formatNextStep({ cause, retryAt }: Incomplete): string {
   if (cause === 'allowance') return retryAt === undefined ? START_HINT : `The review will be retried. ${START_HINT}`;
   if (retryAt !== undefined) return 'The review will be retried.';
   if (cause === 'own-exclusion')
-    return 'If the default branch has changed `.mindmesh.yaml`, update this branch. Otherwise a maintainer must check these files, and can then override the check.';
+    return 'If the default branch has these patterns by now, a maintainer can comment `/mindmesh review`. Otherwise a maintainer must check these files, and can then override the check.';
   if (isUnjudgedCause(cause)) return 'A maintainer must check these files, and can then override the check.';
   if (cause === 'size')
     return 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`. A maintainer can then comment `/mindmesh review`.';

@@ -13,6 +13,8 @@ export interface ChangeAtHead {
   readonly base?: string;
 }
 
+type SourceWithForge = SettingsSource & Required<Pick<SettingsSource, 'forge'>>;
+
 /**
  * Returns the exclusions that the change adds or that its base commit has, unless they are known. They keep files from
  * models, because their authors expect that, and the forge may still serve an older state of the default branch. They
@@ -27,9 +29,27 @@ export async function loadAddedExclusions(
 ): Promise<readonly string[]> {
   const { forge } = source;
   if (forge === undefined) return [];
-  const atBase = change.base ? await fetchSettingsFile({ ...source, forge }, change.base) : undefined;
-  const atHead = await fetchChangedSettings(change, { ...source, forge });
-  return [...new Set([atBase, atHead].flatMap(listExclusions))].filter((pattern) => !known.includes(pattern));
+  const listUnknown = (file: SettingsFile | undefined) => listExclusions(file).filter((each) => !known.includes(each));
+  const withForge = { ...source, forge };
+  const loadAt = async (commit: string) => listUnknown(await fetchSettingsFile(withForge, commit));
+  const atBase = change.base ? await loadAt(change.base) : [];
+  // A later commit has either removed these patterns on purpose, or still has them.
+  const later = change.base && atBase.length > 0 ? await findLaterTip(change.base, withForge) : undefined;
+  const atHead = listUnknown(await fetchChangedSettings(change, withForge));
+  return [...new Set([...(later === undefined ? atBase : await loadAt(later)), ...atHead])];
+}
+
+/** Returns the tip of the default branch, if it is known to contain a commit. */
+async function findLaterTip(commit: string, source: SourceWithForge): Promise<string | undefined> {
+  const { repository, branch, forge, signal } = source;
+  if (branch === undefined) return undefined;
+  const find = async () => {
+    const tip = await forge.tip({ repository, branch }, signal);
+    if (tip === undefined || tip === commit) return undefined;
+    const { commits } = await bypassGate(forge).compare({ repository, base: tip, head: commit }, signal);
+    return commits.items.length === 0 ? tip : undefined;
+  };
+  return ignoreError(find(), (error) => !signal.aborted && !isUnavailable(error));
 }
 
 function listExclusions(file: SettingsFile | undefined): readonly string[] {
@@ -41,7 +61,7 @@ function listExclusions(file: SettingsFile | undefined): readonly string[] {
 /** Returns the settings at the head, if the change may have edited them. */
 async function fetchChangedSettings(
   { number, head, base }: ChangeAtHead,
-  { repository, forge: gated, share, signal }: SettingsSource & Required<Pick<SettingsSource, 'forge'>>,
+  { repository, forge: gated, share, signal }: SourceWithForge,
 ): Promise<SettingsFile | undefined> {
   const forge = bypassGate(gated);
   // The adapters cache a diff by its commits, so this costs a review no request.

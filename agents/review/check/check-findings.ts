@@ -35,6 +35,8 @@ export interface CheckInput extends IssueRef {
   /** `reviews.paths`; undefined if the repository's exclusions are unknown, so that nothing may be shown. */
   readonly paths: readonly string[] | undefined;
   readonly spender?: Spender;
+  /** Default branch of the repository. */
+  readonly branch?: string;
   readonly share?: ShareRead;
 }
 
@@ -104,12 +106,13 @@ export async function checkFindings(input: CheckInput, parts: CheckParts, signal
 }
 
 async function judgeFindings(input: CheckInput, parts: CheckParts, signal: AbortSignal) {
-  const { repository, number, commits, remarks, reviews = [], paths, spender, share } = input;
+  const { repository, number, commits, remarks, reviews = [], paths, spender, branch, share } = input;
   const { model } = parts;
   const skip = (count: number, problem: string) => (count === 0 ? {} : { unchecked: { count, problem } });
   if (paths === undefined) return { verdicts: [], ...skip(remarks.length, 'reviews.paths could not be read') };
   const added = await loadAddedExclusions({ number, ...commits }, paths, {
     repository,
+    branch,
     forge: parts.forge,
     share,
     signal,

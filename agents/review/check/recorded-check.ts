@@ -27,7 +27,7 @@ export type RecordedCheckParts = Omit<CheckParts, 'model' | 'templates'> &
   };
 
 interface NewFindingsInput
-  extends Pick<CheckInput, 'repository' | 'number' | 'commits' | 'paths' | 'share'>,
+  extends Pick<CheckInput, 'repository' | 'number' | 'commits' | 'paths' | 'branch' | 'share'>,
     Pick<CheckCandidates, 'failOn'> {
   readonly subject: string;
   /** The account without write access whose allowance pays for the check. */

@@ -129,6 +129,7 @@ export async function publishReview(
     subject,
     commits: { base: pull.base.sha, head },
     paths: lacksExclusions ? undefined : settings.paths,
+    branch,
     share: settingsSource.share,
     outsider: options.isStandalone ? undefined : findOutsider(event, parts.tables),
   };

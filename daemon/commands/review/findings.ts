@@ -63,7 +63,8 @@ export async function collectFindings(
   };
   const unchecked = await load();
   const paths = loaded.lacksExclusions ? undefined : settings.paths;
-  const scope = { repository, number, subject, commits: { base: base.sha, head: head.sha }, paths, failOn, onCheck };
+  const commits = { base: base.sha, head: head.sha };
+  const scope = { repository, branch: event.data.defaultBranch, number, subject, commits, paths, failOn, onCheck };
   const isChecked = await checkNewFindings(scope, { ...unchecked.recorded, all: unchecked.remarks }, parts, signal);
   const { recorded, remarks } = isChecked ? await load() : unchecked;
   const allowed = { comment: true, review: true, check: false, verdicts: false };

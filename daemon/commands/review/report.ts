@@ -56,8 +56,7 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
   'fork-excluded': CHECK_BY_HAND,
   'fork-masked': CHECK_BY_HAND,
   'fork-large': CHECK_BY_HAND,
-  'own-exclusion':
-    'Commit a new pattern to the base of the change first, rebase past a removed one, or check these files yourself.',
+  'own-exclusion': 'Commit the pattern to the default branch first, or check these files yourself.',
   settings: 'Fix .mindmesh.yaml on the base branch and commit it.',
   'no-model':
     'Pass the mindmesh.yaml of your node with --config FILE, or set OPENAI_API_KEY. To accept the fixed rules, set effects.offline to "findings" in that file.',

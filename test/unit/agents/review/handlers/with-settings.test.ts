@@ -155,10 +155,12 @@ test('general / settings / a change with a mistake that may hide an exclusion sh
   assert.equal(result.incomplete?.cause, 'own-exclusion');
 });
 
-/** Has settings only at the base commit, as after their removal, or while the forge lags behind their first push. */
+/** Has settings only at the base commit, as while the forge lags behind their first push. */
 function createForgeWithBaseSettings(settings: string, paths: readonly string[]): MemoryForge {
   const atBase = new MemoryForge({ files: { '.mindmesh.yaml': settings } });
   return Object.assign(new MemoryForge({ changed: paths.map(changed) }), {
+    // The tip that the forge shows lacks the base commit.
+    compare: async () => ({ commits: { items: [{ sha: 'base' }], cut: false }, files: { items: [], cut: false } }),
     file: async ({ path, ref }: { path: string; ref?: string }) =>
       ref === pullRequestEvent().data.pullRequest?.base.sha ? atBase.file({ path }) : undefined,
   });
@@ -173,7 +175,7 @@ for (const [what, settings] of Object.entries({ 'an exclusion': EXCLUDES_KEYS, '
     });
     assert.doesNotMatch(JSON.stringify(model.requests), /new in keys/);
     assert.ok(result.incomplete);
-    assert.match(formatIncompleteNotice(result.incomplete, String), /base commit.*keys\/a\.txt.*update this branch/);
+    assert.match(formatIncompleteNotice(result.incomplete, String), /base commit.*keys\/a\.txt.*`\/mindmesh review`/);
   });
 
 test('general / settings / an exclusion at the base commit does not hold a change of other files', async () => {
