@@ -1,21 +1,8 @@
 import { MAX_HOPS } from '#protocols/effects/marker.ts';
-import type { MeshEvent } from '#protocols/events/event.ts';
 import { findGeneralKind } from '#protocols/generals.ts';
 import { borrowedName } from '#protocols/orgs/lent-work.ts';
-import type { Result, ReviewNote } from '#protocols/work/result.ts';
-
-/** A published answer of a partner about a pull request. */
-export interface PartnerReview {
-  readonly event: MeshEvent;
-  /** The name of the partner's general in this org. */
-  readonly general: string;
-  readonly note: ReviewNote;
-  readonly result: Pick<Result, 'answer' | 'engine' | 'agent' | 'incomplete' | 'read'>;
-  readonly signal: AbortSignal;
-}
-
-/** The earlier remarks that an answer repeats, and those that are fixed. */
-export type RemarkLinks = Pick<ReviewNote, 'repeats' | 'settled'>;
+import type { ReviewNote } from '#protocols/work/result.ts';
+import type { PartnerReview, RemarkLinks } from '../ports/orgs/partner-review.ts';
 
 export interface ReviewNoteParts {
   /** Absent: every finding is a new remark, and none is settled. */

@@ -1,6 +1,6 @@
 import { getAnswerer } from '#protocols/work/answerer.ts';
-import type { PartnerReview, RemarkLinks } from '#roles/border/review-note.ts';
 import type { ReviewThreads } from '#roles/ports/forge/review-threads.ts';
+import type { PartnerReview, RemarkLinks } from '#roles/ports/orgs/partner-review.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
