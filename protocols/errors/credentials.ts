@@ -46,7 +46,7 @@ export const CREDENTIAL_ERRORS = {
   'record-refused': {
     retryable: false,
     http: 503,
-    text: 'this node does not have permission to write a {type} record: {problem}',
+    text: 'this node does not have permission to write a record of the type {type}: {problem}',
     fix: 'Run the command on a node whose credential has the required role, such as an orchestrator, or get such a credential for this node. `mindmesh org nodes` shows how.',
   },
   'org-key-missing': {

@@ -228,7 +228,7 @@ async function fetchResult(
     return { wait: 'partner' };
   }
   if (reply.type === 'open' || reply.type === 'accepted') {
-    await sleep(runtime, MIN_POLL_MS - (runtime.monotonic() - requestedAt), signal);
+    await sleep(runtime, Math.max(0, MIN_POLL_MS - (runtime.monotonic() - requestedAt)), signal);
     return { to: 'fetch', state: offered, skipCheckpoint: true };
   }
   // The other org has lost the task, for instance with its disk. Offers it again with exponential backoff.
