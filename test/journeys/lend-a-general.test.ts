@@ -90,4 +90,12 @@ test('journey / an organisation lends a general to another', async (t) => {
   await partners.approve();
   await awaitCheck('success');
   assert.match(prompts.at(-1) ?? '', /return a === b/);
+
+  const asked = prompts.length;
+  await sdk.comment(number, 'Quince is only for us.');
+  await sdk.comment(number, '/mindmesh review');
+  await partners.approve();
+  await globex.until('the requested review', async () => prompts.length > asked);
+  assert.equal((await globex.json<PartnersView>('mindmesh partners')).partners[0]?.lent.tasks, 3);
+  assert.doesNotMatch(prompts.join(), /Quince/);
 });
