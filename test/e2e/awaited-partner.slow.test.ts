@@ -86,6 +86,7 @@ suite('e2e / awaited partner', { concurrency: true }, () => {
     await awaitCheck(AWAITS_PERSON);
     await awaitText(acme, ['explain', subject], /waiting for a person at globex/);
     await awaitText(acme, ['status'], /waiting for a person at globex.*Ask globex to run `?mindmesh approvals approve/);
+    await awaitText(globex, ['status'], /waiting for your approval of 1 task.*mindmesh approvals ls/);
     await alice.comment(number, '/mindmesh why');
     const listComments = () =>
       alice.all('GET /repos/{owner}/{repo}/issues/{issue_number}/comments', { issue_number: number });

@@ -1,6 +1,7 @@
 import { getAlertDecision, listLimitedAlerts } from '#agents/investigate/incidents/queries.ts';
 import type { ConcernFacts } from '#operator/health/concerns/concern.ts';
 import { listLocallyRouted, STRANDED_RUN_MS } from '#operator/health/concerns/work.ts';
+import { countUnapprovedTasks } from '#operator/health/partner-approvals.ts';
 import { listStalledReviews } from '#operator/reviews/review-view.ts';
 import { countDeadLetters } from '#operator/work/dead-letters.ts';
 import { buildLockLines, findContestedBranches } from '#operator/work/lock-lines.ts';
@@ -136,6 +137,7 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
     contested: findContestedBranches(buildLockLines(await loadOpenRuns(tables))),
     strandedRuns: await listStrandedRuns(runtime.wall() - STRANDED_RUN_MS, tables),
     waiting: await listWaitingTasks(roster.members(), { journal, tables }),
+    unapprovedTasks: await countUnapprovedTasks(runtime.wall(), tables),
     retentionHolds: core.retention.holds(),
     deadLetters: await countDeadLetters(tables),
     limitedAlerts: await listLimitedAlerts(runtime.wall() - HOUR_MS, tables),

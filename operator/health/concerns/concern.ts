@@ -76,6 +76,8 @@ export interface ConcernFacts {
   readonly listed: readonly { readonly peer: PeerId; readonly name?: string }[];
   /** DNS names behind which peers are looked up. */
   readonly joined: readonly string[];
+  /** Number of tasks of partners that wait for a person of this org. */
+  readonly unapprovedTasks?: number;
   /** The node is set up to work only for partners, so it needs no aggregator. */
   readonly onlyLends?: boolean;
   /** Why lookups and dials found no peer. */

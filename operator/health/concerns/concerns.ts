@@ -39,7 +39,7 @@ import {
   checkUndeliveredWork,
   checkUnlistedNodes,
 } from './mesh.ts';
-import { checkAbsentPartners, checkPartnerQuotas, checkRejectedOffers } from './partners.ts';
+import { checkAbsentPartners, checkPartnerQuotas, checkRejectedOffers, checkUnapprovedTasks } from './partners.ts';
 import { checkRetentionHolds } from './retention.ts';
 import { checkReconciliation, checkStalledReviews } from './reviews.ts';
 import { checkRevocations } from './revocations.ts';
@@ -173,6 +173,7 @@ const WORK_CHECKS: Checks = {
   'dead-letters': checkDeadLetters,
   'limited-alerts': checkLimitedAlerts,
   'stalled-reviews': checkStalledReviews,
+  'unapproved-tasks': checkUnapprovedTasks,
   'oldest-open-event': checkOldestOpenEvent,
 };
 

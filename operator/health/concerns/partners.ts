@@ -50,6 +50,14 @@ export function checkRejectedOffers({ partners }: Pick<ConcernFacts, 'partners'>
   });
 }
 
+export function checkUnapprovedTasks({ unapprovedTasks = 0 }: Pick<ConcernFacts, 'unapprovedTasks'>): Concern[] {
+  if (unapprovedTasks === 0) return [];
+  const problem = `partners are waiting for your approval of ${plural(unapprovedTasks, 'task')}`;
+  const fix =
+    'Run `mindmesh approvals ls`, and approve or deny each. To skip approvals, add `approval: none` to the accept rule in orgs.yaml.';
+  return [warning('partners', problem, fix)];
+}
+
 /** A partner that dials in needs only one of our orchestrators. */
 export function isConnectedElsewhere(
   { name, hasAddresses, obstacles }: PartnerState,
