@@ -1,12 +1,14 @@
 import type { EventId } from '#protocols/ids.ts';
+import { isBorrowedName } from '#protocols/orgs/lent-work.ts';
 import { PARTNER_CAUSES } from '#protocols/work/review-state.ts';
+import { parsePartner } from '../../policy/asking/directory.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { findLastFailure, type Task } from '../tables/event-history.ts';
 import { getRow } from '../tables/rows.ts';
 
 /** Returns the partner whose general does a task; undefined for a general of this org. */
 export function findLender({ general, plan }: Task): string | undefined {
-  return plan.own ? undefined : /^.+?-at-(.+)$/.exec(general)?.[1];
+  return !plan.own && isBorrowedName(general) ? parsePartner(general) : undefined;
 }
 
 /** Whether a person at the partner has yet to approve the task. */
