@@ -18,7 +18,7 @@ orgs:
     # An event's title, kind, severity and time are always shared, and `fields` adds more.
     share:
       - name: sdk-reviews
-        kinds: [pr_created, pr_updated]
+        kinds: [pr_created, pr_updated, pr_commented] # the last one for `/mindmesh review`
         repositories: [acme/sdk-*, "!acme/sdk-internal"]
         labels: ["!embargo"]
         generals: [security] # of globex
