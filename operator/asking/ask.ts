@@ -24,6 +24,7 @@ export interface QuestionContext {
   readonly unique: string;
   readonly earlier?: readonly Quote[];
   readonly thread?: QuestionThread;
+  readonly notAsked?: readonly string[];
   /** The alert whose incident the question is a part of. */
   readonly about?: EventId;
 }
@@ -50,9 +51,10 @@ export async function ask(
   }
   const { asked, absent } = resolveRequest(request, self, listAddressees(facts));
   const at = timestamp(runtime);
-  const event = createQuestionEvent(request, asked, { org: self.org, at, ...context });
+  const notAsked = absent.map(describeAbsence);
+  const event = createQuestionEvent(request, asked, { org: self.org, at, notAsked, ...context });
   await journal.append({ type: 'event', at, event });
-  return { eventId: event.id, asked: asked.map(formatAddressee), notAsked: absent.map(describeAbsence) };
+  return { eventId: event.id, asked: asked.map(formatAddressee), notAsked };
 }
 
 /** @throws MeshError `nobody-to-ask` */
@@ -76,7 +78,15 @@ export function resolveRequest(
 export function createQuestionEvent(
   { question, by = 'operator' }: AskRequest,
   asked: readonly Addressee[],
-  { org, at, unique, earlier = [], thread, about }: QuestionContext & { readonly org: string; readonly at: number },
+  {
+    org,
+    at,
+    unique,
+    earlier = [],
+    notAsked = [],
+    thread,
+    about,
+  }: QuestionContext & { readonly org: string; readonly at: number },
 ): MeshEvent {
   const id = buildQuestionId(unique);
   const generals = [...new Set(asked.map(({ general }) => general))];
@@ -95,7 +105,12 @@ export function createQuestionEvent(
     actortype: 'user',
     authorassociation: 'OWNER',
     data: {
-      question: { text: question, ...(earlier.length > 0 && { earlier: [...earlier] }), ...(thread && { thread }) },
+      question: {
+        text: question,
+        ...(earlier.length > 0 && { earlier: [...earlier] }),
+        ...(notAsked.length > 0 && { notAsked: [...notAsked] }),
+        ...(thread && { thread }),
+      },
       asked: { generals, ...(clusters.length > 0 && { clusters }), strategy, priority: INTERACTIVE_PRIORITY },
     },
   });

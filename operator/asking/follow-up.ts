@@ -8,7 +8,7 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
 import { isMonitoringAlert, OPERATOR_QUESTION_TYPE } from '#protocols/node-tools.ts';
 import type { NodeCard } from '#protocols/presence.ts';
-import { buildQuestionId } from '#protocols/work/question.ts';
+import { ALL_CLUSTERS, buildQuestionId, getNotAsked } from '#protocols/work/question.ts';
 import { listAlertClusters, readAlertLabels } from '#roles/policy/alerts.ts';
 import { listAddressees } from '#roles/policy/asking/directory.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
@@ -61,7 +61,10 @@ export async function askFollowUp(
   const followUps = await loadConversation(conversation, parts);
   const earlier = fitQuotes([...start, ...followUps.flatMap(quoteEvent)]);
 
-  const { generals: [general] = [], clusters } = (followUps.at(-1)?.event ?? event).data.asked ?? {};
+  const { asked, question } = (followUps.at(-1)?.event ?? event).data;
+  const [general] = asked?.generals ?? [];
+  // A cluster that was down is still meant.
+  const clusters = getNotAsked(question) ? [ALL_CLUSTERS] : asked?.clusters;
   const served = listAddressees(await loadDirectoryFacts(self.org, parts)).map(({ cluster }) => cluster);
   const investigators = (incident?.diagnoses ?? []).map(({ result }) => result.cluster);
   const ofAlert = [...listAlertClusters(event, parts.clusterLabel), ...investigators].filter((each) =>

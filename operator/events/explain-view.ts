@@ -8,6 +8,7 @@ import { logKey, type Position } from '#protocols/ids.ts';
 import type { CircuitStatus } from '#protocols/presence.ts';
 import { AlertOutcomeSchema } from '#protocols/records/alert-decision.ts';
 import type { OfferNote } from '#protocols/work/offer-note.ts';
+import { getNotAsked } from '#protocols/work/question.ts';
 import type { Judgement } from '#protocols/work/verdicts.ts';
 import { parseReviewCommand } from '#roles/policy/review.ts';
 import { getEventTitle } from '#roles/policy/title.ts';
@@ -99,7 +100,14 @@ function describeRequester({ data: { lentTo } }: MeshEvent): Pick<ExplainView, '
 function describeQuestion({ causationid, data: { question } }: MeshEvent): Pick<ExplainView, 'question'> {
   if (question === undefined) return {};
   const { text, parent } = question;
-  return { question: { text, ...(parent && causationid && { parent: { eventId: causationid, ...parent } }) } };
+  const notAsked = getNotAsked(question);
+  return {
+    question: {
+      text,
+      ...(notAsked && { notAsked }),
+      ...(parent && causationid && { parent: { eventId: causationid, ...parent } }),
+    },
+  };
 }
 
 function describeDecision({ distribution, distributedBy }: EventHistory): Partial<ExplainView> {

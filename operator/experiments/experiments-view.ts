@@ -1,10 +1,10 @@
 import type { Experiment, ExperimentsView, VariantLine } from '#protocols/api/experiments.ts';
 import type { Presence } from '#protocols/presence.ts';
 import type { Variant } from '#protocols/records/experiment-records.ts';
+import { formatUtcDay } from '#protocols/time.ts';
+import { findFirstDay } from '#protocols/work/period.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
-import { toUtcDay } from '#roles/replica/tables/usage.ts';
-import { computeDefaultSince } from '../views/usage-view.ts';
 import { computeFigures } from './figures.ts';
 import { listMeshNotes, listModelNotes, listSubjectNotes } from './notes.ts';
 import { MIN_SUBJECTS } from './statistics.ts';
@@ -24,13 +24,14 @@ export interface ExperimentsParts extends EventHistoryParts {
 
 /** Compares the variants of routes, each over all its subjects. */
 export async function loadExperimentsView(
-  { now, since = computeDefaultSince(now), configured }: ExperimentsFilter,
+  { now, since = findFirstDay(now), configured }: ExperimentsFilter,
   parts: ExperimentsParts,
 ): Promise<ExperimentsView> {
   const live = parts.roster.members().flatMap((member) => (member.live ? [member.presence] : []));
   const tested = Map.groupBy(await loadTestedSubjects(parts), ({ variant }) => toExperimentKey(variant));
   const planned = Map.groupBy(configured, toExperimentKey);
-  const isListed = (key: string) => planned.has(key) || tested.get(key)?.some(({ until }) => toUtcDay(until) >= since);
+  const isListed = (key: string) =>
+    planned.has(key) || tested.get(key)?.some(({ until }) => formatUtcDay(until) >= since);
   const experiments = [...new Set([...planned.keys(), ...tested.keys()])]
     .filter(isListed)
     .flatMap((key) => buildExperiment(planned.get(key) ?? [], tested.get(key) ?? [], live) ?? [])

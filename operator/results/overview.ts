@@ -1,12 +1,12 @@
 import type { Figures, Overview, OverviewQuery, WorkCounts } from '#protocols/api/results.ts';
 import { countBySeverity, isRefuted } from '#protocols/display/results-text.ts';
-import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
-import { sumCosts, toCost } from '#protocols/work/cost.ts';
+import { DAY_MS, formatUtcDay, HOUR_MS } from '#protocols/time.ts';
+import { sumCosts } from '#protocols/work/cost.ts';
+import { findPeriodStart } from '#protocols/work/period.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { Remembered } from '#roles/replica/queries/remembered.ts';
 import { isInRepository } from '#roles/replica/tables/repository-names.ts';
 import { eachRow } from '#roles/replica/tables/rows.ts';
-import { toUtcDay } from '#roles/replica/tables/usage.ts';
 import { loadUsageView } from '../views/usage-view.ts';
 import { listReviews, type Review, rateWork } from './reviews.ts';
 import type { SearchParts } from './search.ts';
@@ -43,7 +43,7 @@ function isKeptSinceWithin(from: number, to: number): (parts: { readonly keptSin
 
 function divideRange({ days, hours, now }: OverviewRange): { start: number; length: number; periodMs: number } {
   const [length, periodMs] = hours === undefined ? [days, DAY_MS] : [hours, HOUR_MS];
-  return { start: (Math.floor(now / periodMs) - length + 1) * periodMs, length, periodMs };
+  return { start: findPeriodStart(length * periodMs, now, periodMs), length, periodMs };
 }
 
 async function loadStoredCounted(since: number, tables: Tables): Promise<EventSummary[]> {
@@ -76,18 +76,12 @@ async function computeOverview(range: OverviewRange, all: readonly EventSummary[
     return { ...overview, days: [], hours: periods.map(({ at, figures }) => ({ at, ...figures })) };
 
   // The sums by day outlive the events.
-  const filter = { since: toUtcDay(start), repository, now };
-  const byDay = await loadUsageView({ ...filter, by: 'day' }, tables);
-  const byModel = await loadUsageView({ ...filter, by: 'model' }, tables);
-  const { nanoUsd, isUnpriced } = sumCosts(
-    byModel.lines.map((line) => toCost(line.promptTokens + line.completionTokens, line.costNanoUsd)),
-  );
+  const byDay = await loadUsageView({ by: 'day', since: formatUtcDay(start), repository, now }, tables);
   return {
-    ...overview,
-    total: { ...overview.total, costNanoUsd: nanoUsd },
-    isUnpriced: isUnpriced || overview.isUnpriced,
+    total: { ...overview.total, costNanoUsd: byDay.total.costNanoUsd },
+    isUnpriced: byDay.total.isUnpriced === true,
     days: periods.map(({ at, figures }) => {
-      const day = toUtcDay(at);
+      const day = formatUtcDay(at);
       return { day, ...figures, costNanoUsd: byDay.lines.find(({ name }) => name === day)?.costNanoUsd ?? 0 };
     }),
   };

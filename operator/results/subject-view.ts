@@ -11,6 +11,7 @@ import { mergeRepeats } from './findings.ts';
 import { listHeadOverrides } from './head-overrides.ts';
 import { loadSubjectLine } from './later-states.ts';
 import { listReviews, withCurrentState } from './reviews.ts';
+import { loadSubjectCost } from './subject-cost.ts';
 import type { EventSummary } from './summary.ts';
 import { listLinks, loadTimeline, type TimelineParts } from './timeline.ts';
 
@@ -39,7 +40,7 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
     throw new MeshError('not-found', { what: 'event about', id: query.subject }, { fix: FIX });
 
   const isShown = ({ isRoutine }: Pick<EventSummary, 'isRoutine'>) => query.all === true || !isRoutine;
-  const { timeline, omitted, read, work, cost } = await loadTimeline(events, isShown, parts);
+  const { timeline, omitted, read, work } = await loadTimeline(events, isShown, parts);
   // This org's credentials must not be used to read a repository that a partner names.
   const own = read.some(({ data }) => data.lentTo) ? [] : read;
   const findings = mergeRepeats(events.flatMap((each) => each.findings)).sort(compareFindings);
@@ -48,9 +49,12 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const expiredOverrides = listFindingOverrides(subject, tables)
     .filter((override) => !findings.some((finding) => showsOverride(finding, override)))
     .map(({ eventId: _, ...override }) => override);
+  const hasExpired = lastKnownAt !== undefined && events.length === 0;
+  const isPullRequest = hasExpired || line.type === 'pull-request';
+  const cost = await loadSubjectCost({ subject, isPullRequest, work, read: own, now: parts.runtime.wall() }, tables);
   return {
     ...line,
-    ...(lastKnownAt !== undefined && events.length === 0 && { type: 'pull-request', at: lastKnownAt }),
+    ...(hasExpired && { type: 'pull-request', at: lastKnownAt }),
     ...(review && { review }),
     ...(overrides.length > 0 && { overrides }),
     ...(expiredOverrides.length > 0 && { expiredOverrides }),
@@ -63,6 +67,7 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
     tokens: cost.tokens,
     costUsd: cost.nanoUsd / 1e9,
     isUnpriced: cost.isUnpriced,
+    costSince: cost.since,
     reviews: listReviews(work).map(({ durationMs: _, ...line }) => withCurrentState(line, review)),
   };
 }

@@ -14,6 +14,7 @@ import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { sumCosts } from '#protocols/work/cost.ts';
 import { formatCause, NOT_NEEDED } from '#protocols/work/incomplete.ts';
 import type { OfflineHolder } from '#protocols/work/offline-holder.ts';
+import { getNotAsked } from '#protocols/work/question.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { parseProofEvent } from '#roles/policy/proof.ts';
 import { isReply, parseReviewRetry } from '#roles/policy/review.ts';
@@ -73,6 +74,7 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
     kind,
     ...describeOrigin(actor, history),
     text: event && history.command === undefined ? quoteText(event, parts.redact) : undefined,
+    notAsked: getNotAsked(event?.data.question),
     tasks: [
       ...tasks.map((task) => ({
         ...describeTask(task, parts),

@@ -2,9 +2,10 @@ import { OUTCOME_KEY, toSumKey } from '#agents/review/tables/outcomes.ts';
 import type { OutcomeGroup, OutcomeLine, OutcomesView } from '#protocols/api/outcomes.ts';
 import { compareText } from '#protocols/ids.ts';
 import { buildOutcomeCounts, findProofResult, type OutcomeCounts } from '#protocols/records/outcome-records.ts';
+import { findFirstDay } from '#protocols/work/period.ts';
 import { KEY_SEPARATOR, type Tables } from '#roles/ports/store/tables.ts';
 import { eachRow, getRow } from '#roles/replica/tables/rows.ts';
-import { computeDefaultSince, type UsageFilter } from './usage-view.ts';
+import type { UsageFilter } from './usage-view.ts';
 
 export interface OutcomesFilter extends Omit<UsageFilter, 'by'> {
   readonly by: OutcomeGroup;
@@ -16,7 +17,7 @@ const NO_PROOFS = { reproduced: 0, 'not-reproduced': 0, 'not-run': 0 } as const;
 
 /** Returns the outcomes of the org's remarks since a day, as far as this node knows. */
 export async function loadOutcomesView({ by, since, now }: OutcomesFilter, tables: Tables): Promise<OutcomesView> {
-  const first = since ?? computeDefaultSince(now);
+  const first = since ?? findFirstDay(now);
   const none = buildOutcomeCounts(() => 0);
   const sums = new Map<string, Figures>();
   let total: Figures = none;

@@ -1,14 +1,14 @@
 import type { PartnerLine, PartnersView, PartnerWork } from '#protocols/api/partners.ts';
 import { type EventId, generalOfSlot, SlotIdSchema } from '#protocols/ids.ts';
 import { borrowedName, parseRequestingOrg, toRequestEventId } from '#protocols/orgs/lent-work.ts';
-import { DAY_MS } from '#protocols/time.ts';
+import { findFirstDay } from '#protocols/work/period.ts';
 import type { Member } from '#roles/ports/mesh/roster.ts';
 import type { PartnerState } from '#roles/ports/orgs/border.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { isEnded } from '#roles/replica/tables/event-history.ts';
 import { listRecordRefs } from '#roles/replica/tables/record-positions.ts';
 import { eachRow, getRow } from '#roles/replica/tables/rows.ts';
-import { getTaskUsage, toUtcDay } from '#roles/replica/tables/usage.ts';
+import { getTaskUsage } from '#roles/replica/tables/usage.ts';
 import type { PartnerFacts } from '../health/concerns/concern.ts';
 import { diagnosePartner, isConnectedElsewhere } from '../health/concerns/partners.ts';
 
@@ -32,7 +32,7 @@ const DEFAULT_DAYS = 7;
 const MAX_EVENTS = 100_000;
 
 export async function loadPartnersView(query: PartnersQuery, parts: PartnersViewParts): Promise<PartnersView> {
-  const { since = toUtcDay(query.now - (DEFAULT_DAYS - 1) * DAY_MS) } = query;
+  const { since = findFirstDay(query.now, DEFAULT_DAYS) } = query;
   const { facts, members } = parts;
   if (facts === undefined || facts.states.length === 0) return { since, partners: [] };
   const createWork = (): PartnerWork => ({ tasks: 0, open: 0, tokens: 0, usd: 0 });

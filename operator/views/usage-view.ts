@@ -2,7 +2,8 @@ import type { UsageFigures, UsageGroup, UsageLine, UsageView } from '#protocols/
 import { isUnpricedUsage, sumUsage, UNKNOWN_ASKER } from '#protocols/display/usage-text.ts';
 import { type EventId, EventIdSchema } from '#protocols/ids.ts';
 import { INTERNAL_QUESTION_TYPE, OPERATOR_QUESTION_TYPE } from '#protocols/node-tools.ts';
-import { DAY_MS } from '#protocols/time.ts';
+import { DAY_MS, formatUtcDay } from '#protocols/time.ts';
+import { findFirstDay } from '#protocols/work/period.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import { KEY_SEPARATOR, type KeyRange, type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { loadFacts } from '#roles/replica/queries/event-histories.ts';
@@ -16,14 +17,11 @@ import {
   attributeUsage,
   loadTaskUsages,
   maxUsage,
-  toUtcDay,
   USAGE_BY_CHANGE,
   USAGE_CUT,
   USAGE_KEY,
   USAGE_SECTIONS,
 } from '#roles/replica/tables/usage.ts';
-
-const DEFAULT_DAYS = 30;
 
 export interface UsageFilter {
   readonly by: UsageGroup;
@@ -35,33 +33,82 @@ export interface UsageFilter {
   readonly now: number;
 }
 
-export function computeDefaultSince(now: number): string {
-  return toUtcDay(Math.max(0, now - (DEFAULT_DAYS - 1) * DAY_MS));
-}
-
 /**
  * Returns the model usage of the org, as far as this node knows. Every grouping has the same total: that of the sums
  * by day, which outlive the events.
  * @param journal required to attribute the questions of generals to an asker
  */
 export async function loadUsageView(filter: UsageFilter, tables: Tables, journal?: Journal): Promise<UsageView> {
-  const { by, repository, now, since = computeDefaultSince(now) } = filter;
+  const { by, repository, now, since = findFirstDay(now) } = filter;
   const isWanted: UsageScope['isWanted'] = (item) =>
     repository === undefined || isInRepository(item, repository, tables);
-  const days = [...(await sumByDay(since, tables))].filter(([key]) =>
+  const days = [...(await sumByDay((partition) => rangeSince(partition, since), tables))].filter(([key]) =>
     isWanted({ repository: readGroupName(key, 'repository') }),
   );
   const total = sumUsage(days.map(([, row]) => row));
-  const unpricedDays = new Set(days.flatMap(([key, row]) => (isUnpricedUsage(row) ? readGroupName(key, 'day') : [])));
-  const scope = { since, isWanted, unpricedDays };
+  const scope = { since, isWanted, unpricedDays: findUnpricedDays(days) };
   const parts =
     by === 'asker'
       ? withRemainder(await listByAsker(scope, tables, journal), total, UNKNOWN_ASKER)
       : by === 'pull-request'
-        ? withRemainder(await listByPullRequest(scope, tables), total, '')
+        ? withRemainder(listByPullRequest(await loadChangeRows(since, tables), scope, tables), total, '')
         : days.map(([key, row]) => ({ name: readGroupName(key, by), ...row }));
   const lines = [...Map.groupBy(parts, ({ name }) => name)].map(([name, rows]) => ({ name, ...sumUsage(rows) }));
   return { by, since, lines: lines.sort(by === 'day' ? newestFirst : byCostDescending), total };
+}
+
+/**
+ * Returns the line that a pull request has in the view by pull request, over all days, and so also for expired events.
+ * @param eventIds its stored events, and the event for which a developer opened it
+ */
+export async function loadPullRequestUsage(
+  { subject, eventIds, now }: { readonly subject: string; readonly eventIds: readonly EventId[]; readonly now: number },
+  tables: Tables,
+): Promise<UsageFigures> {
+  const cut = await loadExpiredRows('usage', subject, now, tables);
+  const recorded = await loadExpiredRows('usage_totals', subject, now, tables);
+  const tasks = await Array.fromAsync(new Set(eventIds), (id) => loadTaskUsages(tables, id));
+  const days = new Set([...cut, ...recorded].map(([key]) => key.split(KEY_SEPARATOR)[1] ?? ''));
+  const sums = await Array.fromAsync(days, (day) =>
+    sumByDay((partition) => ({ prefix: tableKey(partition, day, '') }), tables),
+  );
+  const scope = { since: '', isWanted: () => true, unpricedDays: findUnpricedDays(sums.flatMap((each) => [...each])) };
+  const lines = listByPullRequest({ cut, recorded, tasks: tasks.flat() }, scope, tables);
+  return sumUsage(lines.filter(({ name }) => name === subject));
+}
+
+/** The keys start with the day, so this looks up each day instead of reading the rows of all pull requests. */
+async function loadExpiredRows(table: 'usage' | 'usage_totals', subject: string, now: number, tables: Tables) {
+  const rows: UsageRow[] = [];
+  const [first] = await rangeRows(tables, table, { prefix: tableKey(USAGE_BY_CHANGE, ''), limit: 1 });
+  const start = Date.parse(first?.[0].split(KEY_SEPARATOR)[1] ?? '');
+  for (let at = start; at <= now; at += DAY_MS) {
+    const key = tableKey(USAGE_BY_CHANGE, formatUtcDay(at), subject);
+    const row = getRow(tables, table, key);
+    if (row !== undefined) rows.push([key, row]);
+  }
+  return rows;
+}
+
+type UsageRow = readonly [key: string, row: Row<'usage'>];
+
+/** The usage of expired events, as this node and as others summed it, and the usage of stored tasks. */
+interface ChangeRows {
+  readonly cut: readonly UsageRow[];
+  readonly recorded: readonly UsageRow[];
+  readonly tasks: Awaited<ReturnType<typeof loadTaskUsages>>;
+}
+
+async function loadChangeRows(since: string, tables: Tables): Promise<ChangeRows> {
+  return {
+    cut: await rangeRows(tables, 'usage', rangeSince(USAGE_BY_CHANGE, since)),
+    recorded: await rangeRows(tables, 'usage_totals', rangeSince(USAGE_BY_CHANGE, since)),
+    tasks: await loadTaskUsages(tables),
+  };
+}
+
+function findUnpricedDays(days: readonly UsageRow[]): Set<string> {
+  return new Set(days.flatMap(([key, row]) => (isUnpricedUsage(row) ? readGroupName(key, 'day') : [])));
 }
 
 interface UsageScope {
@@ -87,22 +134,21 @@ function withRemainder(lines: readonly UsageLine[], total: UsageFigures, name: s
 /** By the key of their rows, without its first part. */
 type UsageSums = Map<string, Row<'usage'>>;
 
-async function sumByDay(since: string, tables: Tables): Promise<UsageSums> {
+async function sumByDay(toRange: (partition: string) => KeyRange, tables: Tables): Promise<UsageSums> {
   const sums: UsageSums = new Map();
-  for (const partition of USAGE_SECTIONS)
-    merge(sums, await rangeRows(tables, 'usage', rangeSince(partition, since)), addUsage);
-  return merge(sums, await rangeRows(tables, 'usage_totals', rangeSince(USAGE_CUT, since)), maxUsage);
+  for (const partition of USAGE_SECTIONS) merge(sums, await rangeRows(tables, 'usage', toRange(partition)), addUsage);
+  return merge(sums, await rangeRows(tables, 'usage_totals', toRange(USAGE_CUT)), maxUsage);
 }
 
 /** Lists the usage of each pull request on each day, over all generals and runs. The day is that of the event. */
-async function listByPullRequest({ since, isWanted, unpricedDays }: UsageScope, tables: Tables): Promise<UsageLine[]> {
-  const sums = merge(new Map(), await rangeRows(tables, 'usage', rangeSince(USAGE_BY_CHANGE, since)), addUsage);
-  const recorded = await rangeRows(tables, 'usage_totals', rangeSince(USAGE_BY_CHANGE, since));
+function listByPullRequest({ cut, recorded, tasks }: ChangeRows, scope: UsageScope, tables: Tables): UsageLine[] {
+  const { since, isWanted, unpricedDays } = scope;
+  const sums = merge(new Map(), cut, addUsage);
   // The sums of expired events do not name their models, so any unpriced call of their day may be among them.
   const expired = [...merge(new Map(sums), recorded, maxUsage).keys()];
   const unpriced = new Set(expired.filter((key) => unpricedDays.has(readGroupName(key, 'day'))));
   const rows: Pick<RowReader, 'get'> = { get: (table, key) => getRow(tables, table, key) };
-  for (const { task, row } of await loadTaskUsages(tables)) {
+  for (const { task, row } of tasks) {
     const change = attributeUsage(task, rows);
     if (change === undefined || change.day < since) continue;
     const key = tableKey(change.day, change.pull);
@@ -121,7 +167,7 @@ async function listByAsker({ since, isWanted }: UsageScope, tables: Tables, jour
   const lines: UsageLine[] = [];
   for (const { task, row } of await loadTaskUsages(tables)) {
     const event = getEventRow(task.eventId, tables);
-    if (event === undefined || toUtcDay(event.at) < since || !isWanted(event)) continue;
+    if (event === undefined || formatUtcDay(event.at) < since || !isWanted(event)) continue;
     const isNested = event.type === INTERNAL_QUESTION_TYPE;
     const first = isNested && journal ? await loadFirstEvent(task.eventId, tables, journal) : event;
     if (first === undefined) continue;
@@ -142,7 +188,7 @@ async function loadFirstEvent(id: EventId, tables: Tables, journal: Journal): Pr
   return firstId && getEventRow(firstId, tables);
 }
 
-function merge(sums: UsageSums, rows: readonly (readonly [string, Row<'usage'>])[], join: typeof addUsage): UsageSums {
+function merge(sums: UsageSums, rows: readonly UsageRow[], join: typeof addUsage): UsageSums {
   for (const [fullKey, row] of rows) {
     const key = fullKey.slice(fullKey.indexOf(KEY_SEPARATOR) + 1);
     sums.set(key, join(row, sums.get(key)));

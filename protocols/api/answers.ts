@@ -24,7 +24,8 @@ export interface AnswerLine {
   readonly children?: AskedTree['children'];
 }
 
-export function buildAnswersView(asked: AskResult, view: ExplainView): AnswersView {
+/** @param asked the response to the question, if the caller has it */
+export function buildAnswersView(view: ExplainView, asked = recallAsked(view)): AnswersView {
   const { tasks, waiting, settled, distributedAt } = view;
   const pending = waiting.map(({ general, cluster, reason }) => {
     const from = cluster === undefined ? general : `${general} in ${cluster}`;
@@ -37,6 +38,11 @@ export function buildAnswersView(asked: AskResult, view: ExplainView): AnswersVi
   const isOpen = settled === undefined || distributedAt === undefined || !tasks.every(hasEnded);
   const state = isOpen ? 'open' : answered === 0 ? 'not-done' : isComplete ? 'complete' : 'partial';
   return { ...asked, state, answers };
+}
+
+function recallAsked({ eventId, tasks, question }: ExplainView): AskResult {
+  const asked = tasks.map(({ general, result }) => (result ? `${general} in ${result.cluster}` : general));
+  return { eventId, asked, notAsked: question?.notAsked ?? [] };
 }
 
 /** For readers that take only text, such as many A2A clients, and models. */

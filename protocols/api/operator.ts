@@ -519,6 +519,8 @@ export const ExplainViewSchema = z.object({
   question: z
     .object({
       text: z.string(),
+      /** Why some clusters were skipped. */
+      notAsked: z.array(z.string()).optional(),
       parent: z.object({ eventId: IdSchema, slot: SlotIdSchema, cluster: z.string() }).optional(),
     })
     .optional(),

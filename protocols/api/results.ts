@@ -167,11 +167,16 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   hidden: z.int(),
   /** Number of older events that the timeline omits. Their findings and cost are included. */
   omitted: z.int(),
-  /** Of all its tasks, with the generals that they asked and the verification of findings. */
+  /**
+   * Of all its tasks, with the generals that they asked and the verification of findings. For a pull request, also of
+   * its development and its expired events.
+   */
   tokens: z.int(),
   costUsd: z.number(),
   /** A model without a price was used, so `costUsd` is a lower bound. */
   isUnpriced: z.boolean().optional(),
+  /** Set if the cost covers only the events since this time, because earlier ones may have expired. */
+  costSince: z.int().optional(),
   /** Oldest first. */
   reviews: z.array(ReviewLineSchema).optional(),
 });

@@ -30,6 +30,8 @@ export const TimelineEntrySchema = z.object({
   actor: z.string(),
   /** What a person wrote or asked. Markdown, truncated. */
   text: z.string().optional(),
+  /** Why some clusters did not get the question. */
+  notAsked: z.array(z.string()).optional(),
   tasks: z.array(TimelineTaskSchema),
   effects: z.array(EffectViewSchema),
 });

@@ -52,8 +52,15 @@ export const QuestionSchema = z.object({
   tokens: z.int().nonnegative().optional(),
   /** The conversation so far, oldest first. */
   earlier: z.array(QuoteSchema).optional(),
+  /** Why some clusters were skipped, although all were addressed. A question from Slack has this in `thread`. */
+  notAsked: z.array(z.string()).optional(),
   thread: QuestionThreadSchema.optional(),
 });
+
+/** Returns why clusters did not get a question; undefined if all that it addressed did. */
+export function getNotAsked(question: z.infer<typeof QuestionSchema> | undefined): string[] | undefined {
+  return question?.notAsked ?? question?.thread?.notAsked;
+}
 
 const SOURCE = 'question';
 

@@ -5,7 +5,7 @@ import type { QuotaState } from '#protocols/orgs/border.ts';
 import { orgUsageAccount, parseRequestingOrg, toRequestEventId } from '#protocols/orgs/lent-work.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { APPROVAL_GENERAL } from '#protocols/reserved-names.ts';
-import { DAY_MS } from '#protocols/time.ts';
+import { DAY_MS, formatUtcDay } from '#protocols/time.ts';
 import { findQuotaProblem, type QuotaProblem } from '../policy/orgs/quota.ts';
 import { plaintextSize } from '../policy/sealed-text.ts';
 import type { OrgPolicy } from '../ports/orgs/org-policy.ts';
@@ -13,7 +13,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
-import { createSpendReader, toUtcDay } from '../replica/tables/usage.ts';
+import { createSpendReader } from '../replica/tables/usage.ts';
 
 export interface QuotasParts {
   readonly policy: Pick<OrgPolicy, 'quotaOf'>;
@@ -63,7 +63,7 @@ export class Quotas {
   async start(): Promise<void> {
     const { journal, tables } = this.#parts;
     for (const [id, row] of await rangeRows(tables, 'ids', { prefix: 'org-' })) {
-      const isCounted = this.#isRecent(toUtcDay(row.at)) || getRow(tables, 'open', id) !== undefined;
+      const isCounted = this.#isRecent(formatUtcDay(row.at)) || getRow(tables, 'open', id) !== undefined;
       const decoded = isCounted ? await journal.read(row) : undefined;
       if (decoded?.ok && decoded.record.type === 'event') this.count(decoded.record.event, row.at);
     }
@@ -77,7 +77,7 @@ export class Quotas {
       this.#working.getOrInsertComputed(org, () => new Set()).add(event.id);
     }
     // An event that follows an approval is the same task, and was counted with its first event.
-    const day = toUtcDay(at);
+    const day = formatUtcDay(at);
     if (event.causationid !== undefined || !this.#isRecent(day)) return;
     for (const past of this.#received.keys()) if (!this.#isRecent(past)) this.#received.delete(past);
     const orgs = this.#received.getOrInsertComputed(day, () => new Map());
@@ -139,7 +139,8 @@ export class Quotas {
   #noteShortage({ eventId, at, result: { incomplete } }: Extract<MeshRecord, { type: 'done' }>): void {
     const org = parseRequestingOrg(eventId);
     const isSpent = incomplete?.cause === 'quota';
-    if (org === undefined || (!isSpent && incomplete?.cause !== 'quota-size') || toUtcDay(at) !== this.#today()) return;
+    if (org === undefined || (!isSpent && incomplete?.cause !== 'quota-size') || formatUtcDay(at) !== this.#today())
+      return;
     const sizes = [...this.#received.values()].flatMap((orgs) => orgs.get(org)?.get(toRequestEventId(eventId)) ?? []);
     const [bytes] = sizes;
     if (bytes === undefined || bytes > (this.#getCurrent(this.#shortages, org)?.bytes ?? bytes)) return;
@@ -173,11 +174,11 @@ export class Quotas {
   }
 
   #isRecent(day: string): boolean {
-    return day >= toUtcDay(this.#parts.runtime.wall() - DAY_MS);
+    return day >= formatUtcDay(this.#parts.runtime.wall() - DAY_MS);
   }
 
   #today(): string {
-    return toUtcDay(this.#parts.runtime.wall());
+    return formatUtcDay(this.#parts.runtime.wall());
   }
 }
 

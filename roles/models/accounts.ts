@@ -1,7 +1,8 @@
+import { formatUtcDay } from '#protocols/time.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
-import { createSpendReader, toUtcDay } from '../replica/tables/usage.ts';
+import { createSpendReader } from '../replica/tables/usage.ts';
 import { addAmounts, type BudgetAccount, type Budgets } from './budget.ts';
 import { type Amount, ZERO_AMOUNT } from './cost.ts';
 import { RateLimit } from './rate-limit.ts';
@@ -34,7 +35,7 @@ export interface AccountsParts {
 
 export function openAccounts({ budgets, perMinute }: AccountsOptions, parts: AccountsParts): Accounts {
   const { tables, runtime, meter, sharersOf } = parts;
-  const spentOf: SpendingParts['spentOf'] = (account) => sumSpent(account, toUtcDay(runtime.wall()), tables);
+  const spentOf: SpendingParts['spentOf'] = (account) => sumSpent(account, formatUtcDay(runtime.wall()), tables);
   return {
     spending: new Spending(budgets, { spentOf, sharersOf, runtime, meter }),
     usage: new UsageLedger(parts),

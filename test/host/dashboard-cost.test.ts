@@ -138,7 +138,7 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     for (const repository of ['acme/shop', '']) {
       await view.page.getByLabel('All repositories').selectOption(repository);
       for (const [range, since] of [
-        ['24 hours', '2d'],
+        ['Today', '24h'],
         ['7 days', '7d'],
         ['30 days', '30d'],
         ['90 days', '90d'],
@@ -163,6 +163,22 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     }
     // The work of three days lies in three different ranges.
     assert.equal(sums.size, 6);
+  });
+
+  it('the page of a pull request whose events have expired has its sum from Cost', async () => {
+    await follow('by pull request');
+    const amount = await row(/^acme\/shop#1 /)
+      .getByRole('cell')
+      .nth(1)
+      .innerText();
+    const cost = view.page.url();
+    await view.page.goto(new URL(`results/${encodeURIComponent('acme/shop#1')}`, cost).href);
+    await view.page.getByText(`${amount} for`).waitFor();
+    await view.page.goto(new URL('cost?hours=24&repository=acme/blog', cost).href);
+    await view.page.getByText(/^No model calls for acme\/blog since .* 00:00 UTC\.$/).waitFor();
+    assert.equal(await view.page.getByLabel('Range').locator('[aria-current]').innerText(), 'Today');
+    assert.equal(await view.page.getByText('model.apiKey').count(), 0);
+    await view.page.goto(cost);
   });
 
   it('askers who are no longer known have their own row, and both odd rows are explained', async () => {

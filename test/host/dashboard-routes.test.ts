@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import type { Browser } from 'playwright-core';
+import { runCli } from '../../daemon/commands/cli/cli.ts';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { DevNode } from '../../daemon/commands/dev/plan.ts';
 import { testMesh } from '../e2e/mesh.ts';
@@ -8,6 +9,8 @@ import { notification } from '../support/alerts.ts';
 import { openBrowser } from '../support/browser.ts';
 import { type ModelServer, startModelServer } from '../support/model-servers/model-server.ts';
 import { openAi } from '../support/model-servers/openai.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
 import { DashboardPage } from './dashboard-page.ts';
 import { needTool } from './need.ts';
 
@@ -136,5 +139,21 @@ describe('host / dashboard / routes and questions', { timeout: 600_000 }, () => 
     await viewer.show('Mesh', 'Ask a cluster');
     assert.ok(await viewer.page.getByRole('button', { name: 'Ask', exact: true }).isDisabled());
     await viewer.context.close();
+  });
+
+  it('a shared URL and explain name the cluster that was down', async () => {
+    await mesh.kill('paris');
+    const isDown = async () =>
+      (await client().generals()).some(({ cluster, status }) => cluster === 'eu' && status === 'inactive');
+    await waitFor('the cluster to be down', isDown, 60_000);
+    const { eventId } = await client().ask({ question: 'Is the cache up?', clusters: ['*'] });
+    const reason = 'triage-general in eu cannot be asked, because none of its nodes is live';
+    for (const path of ['ask', 'events', 'results']) {
+      await view.page.goto(view.page.url().replace(/\/ui\/.*/, `/ui/${path}/${encodeURIComponent(eventId)}`));
+      await view.page.getByText(reason).waitFor();
+    }
+    const terminal = fakeTerminal({ env: { MINDMESH_SOCKET: mesh.sockets.orchestrator ?? '' } });
+    await runCli(['explain', eventId], terminal);
+    assert.match(terminal.out(), /not asked +triage-general in eu cannot be asked/);
   });
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatReply } from '../../agents/review/default-workflow/asking/answers.ts';
 import { ask } from '../../operator/asking/ask.ts';
+import { askFollowUp } from '../../operator/asking/follow-up.ts';
 import { Queries } from '../../operator/queries.ts';
 import { buildAnswersView } from '../../protocols/api/answers.ts';
 import type { AskRequest } from '../../protocols/api/ask.ts';
@@ -88,7 +89,7 @@ async function start(
       ),
     askAsOperator: async (request: AskRequest, at = 'orc') => {
       const [asked] = await Promise.all([ask(request, getParts(at).card, getParts(at)), advance(20_000)]);
-      return buildAnswersView(asked, await explain(asked.eventId));
+      return buildAnswersView(await explain(asked.eventId), asked);
     },
   };
 }
@@ -103,7 +104,7 @@ test('sim / asking / a partial answer is not complete, for an operator and for a
     ...task,
     ...(task.result && { result: { ...task.result, incomplete } }),
   }));
-  const view = buildAnswersView({ eventId, asked, notAsked }, { ...story, tasks });
+  const view = buildAnswersView({ ...story, tasks }, { eventId, asked, notAsked });
   assert.equal(view.state, 'partial');
   assert.match(view.answers[0]?.problem ?? '', /^The answer is partial, because/);
 
@@ -280,6 +281,13 @@ test('sim / asking / an operator asks every cluster, and is told which one could
   );
   assert.deepEqual(view.notAsked, ['second-general in ap cannot be asked, because none of its nodes is live']);
   assert.equal(view.state, 'partial');
+  // Whoever opens the question later has only its id.
+  const later = buildAnswersView(await mesh.explain(view.eventId));
+  assert.deepEqual([later.state, later.notAsked], ['partial', view.notAsked]);
+  const parts = { ...mesh.getParts('orc'), findEvent: async () => view.eventId };
+  const request = { question: 'and now?' };
+  const [followUp] = await Promise.all([askFollowUp(view.eventId, request, parts.card, parts), mesh.advance(20_000)]);
+  assert.deepEqual(followUp.notAsked, view.notAsked);
   await assert.rejects(mesh.askAsOperator({ question: 'checkout' }), /no general "triage-general" runs there/);
 });
 

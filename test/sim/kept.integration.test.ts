@@ -8,6 +8,7 @@ import { DeadLetters } from '../../operator/work/dead-letters.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import { withVersion } from '../../protocols/records/version.ts';
+import { formatUtcDay } from '../../protocols/time.ts';
 import { tableKey } from '../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
@@ -15,7 +16,7 @@ import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-de
 import { readCount } from '../../roles/replica/tables/events.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
-import { createSpendReader, toUtcDay } from '../../roles/replica/tables/usage.ts';
+import { createSpendReader } from '../../roles/replica/tables/usage.ts';
 import { conversationRecord, lessonRecord, overrideRecord, usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import * as records from '../fakes/records.ts';
@@ -287,7 +288,10 @@ describe('sim / what outlives the retention', () => {
       const views = (['general', 'pull-request'] as const).map((by) =>
         loadUsageView({ by, now: runtime.wall() }, disk),
       );
-      const spent = createSpendReader(disk, () => toUtcDay(records.AT))({ scope: 'general', name: 'security-general' });
+      const spent = createSpendReader(disk, () => formatUtcDay(records.AT))({
+        scope: 'general',
+        name: 'security-general',
+      });
       return { views: await Promise.all(views), spent };
     };
     await sim.clock.advance(1_000);

@@ -1,10 +1,10 @@
 import { compareText } from '#protocols/ids.ts';
 import type { AuditLine } from '#protocols/records/audit-line.ts';
+import { formatUtcDay } from '#protocols/time.ts';
 import { sortable, type TableOp, type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { isValidTime } from '#roles/replica/tables/nodes.ts';
 import { byType, type Projection, put, type RowReader, remove } from '#roles/replica/tables/projection.ts';
 import { eachRow } from '#roles/replica/tables/rows.ts';
-import { toUtcDay } from '#roles/replica/tables/usage.ts';
 import { buildAuditRecord } from '../override-lookups.ts';
 import { isPersonsDecision, toApprovalLine, toAuditLine } from './lines.ts';
 
@@ -21,7 +21,7 @@ export const PEOPLE_DECISIONS: Projection = {
     field: 'decisions',
     async *iterate({ firstKeptDay, tables }) {
       for await (const [key, { line, at }] of eachRow(tables, 'people_decisions')) {
-        if (toUtcDay(line.at) >= firstKeptDay) yield { item: line, recordedAt: at };
+        if (formatUtcDay(line.at) >= firstKeptDay) yield { item: line, recordedAt: at };
         else yield { deletions: [remove('people_decisions', key)] };
       }
     },

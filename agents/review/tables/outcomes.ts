@@ -7,10 +7,10 @@ import {
   REMARK_OUTCOMES,
   type RemarkOutcomes,
 } from '#protocols/records/outcome-records.ts';
+import { formatUtcDay } from '#protocols/time.ts';
 import { type TableOp, type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { byType, type Projection, put, type RowReader, remove } from '#roles/replica/tables/projection.ts';
 import { type Row, rangeRows } from '#roles/replica/tables/rows.ts';
-import { toUtcDay } from '#roles/replica/tables/usage.ts';
 import { LASTING_REMARKS } from './lasting-remarks.ts';
 
 /**
@@ -87,5 +87,5 @@ function uniteOutcomes(a: RemarkOutcomes, b: RemarkOutcomes): RemarkOutcomes {
 
 /** Returns the key of the row of `outcomes` in which a remark counts. */
 export function toSumKey(remark: RemarkOutcomes): string {
-  return tableKey(...OUTCOME_KEY.map((name) => (name === 'day' ? toUtcDay(remark.since) : remark[name])));
+  return tableKey(...OUTCOME_KEY.map((name) => (name === 'day' ? formatUtcDay(remark.since) : remark[name])));
 }

@@ -180,7 +180,7 @@ async function askAndWait(
   const asked = await backend.ask(request);
   const end = performance.now() + seconds * 1_000;
   for (;;) {
-    const view = buildAnswersView(asked, await backend.explain(asked.eventId));
+    const view = buildAnswersView(await backend.explain(asked.eventId), asked);
     if (view.state !== 'open' || signal.aborted || performance.now() >= end) return view;
     await delay(POLL_MS);
   }

@@ -1,8 +1,8 @@
-import { DAY_MS } from '#protocols/time.ts';
+import { DAY_MS, formatUtcDay } from '#protocols/time.ts';
 import { KEY_SEPARATOR, tableKey } from '../../ports/store/tables.ts';
 import type { ExpireParts } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';
-import { toUtcDay, USAGE_BY_CHANGE, USAGE_RECORDED, USAGE_SECTIONS } from '../tables/usage.ts';
+import { USAGE_BY_CHANGE, USAGE_RECORDED, USAGE_SECTIONS } from '../tables/usage.ts';
 
 /**
  * A year and a month, so that the same month of last year can be compared. Longer only if the records themselves are
@@ -12,7 +12,7 @@ export const USAGE_TTL_MS = 400 * DAY_MS;
 const PAGE_SIZE = 512;
 
 export function computeFirstKeptDay(cutoff: number, now: number): string {
-  return toUtcDay(Math.max(0, Math.min(cutoff, now - USAGE_TTL_MS)));
+  return formatUtcDay(Math.max(0, Math.min(cutoff, now - USAGE_TTL_MS)));
 }
 
 /** Expires the model usage of the days before `first`. */

@@ -1,6 +1,7 @@
 import { effectKey } from '#protocols/effects/effects.ts';
 import type { EventId, SlotId } from '#protocols/ids.ts';
 import type { UsageRecord, UsageTotalsRecord } from '#protocols/records/agent-records.ts';
+import { formatUtcDay } from '#protocols/time.ts';
 import { KEY_SEPARATOR, newestFirst, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { PULL_REQUEST_EFFECT } from './developed-pulls.ts';
 import { byType, type Projection, put, type RowReader, remove } from './projection.ts';
@@ -56,7 +57,10 @@ export function attributeUsage(
   const [repository = '', number] = line.subject.split('#');
   const producedPull = rows.get('code_generations', effectKey(eventId, slot, PULL_REQUEST_EFFECT))?.pr_number;
   const isPull = number !== undefined && !NON_PULL_KINDS.test(line.kind);
-  return { day: toUtcDay(line.at), pull: producedPull ? `${repository}#${producedPull}` : isPull ? line.subject : '' };
+  return {
+    day: formatUtcDay(line.at),
+    pull: producedPull ? `${repository}#${producedPull}` : isPull ? line.subject : '',
+  };
 }
 
 /** Kinds whose subjects have numbers but are not pull requests. */
@@ -70,11 +74,6 @@ export async function loadTaskUsages(tables: Tables, of?: EventId) {
     const [, eventId, slot] = key.split(KEY_SEPARATOR) as [string, EventId, SlotId];
     return { task: { eventId, slot }, row };
   });
-}
-
-/** Returns the UTC day of a record: `2026-11-21`. */
-export function toUtcDay(at: number): string {
-  return new Date(at).toISOString().slice(0, 10);
 }
 
 /** Parts of a key of `usage` after the first one, in this order. */
@@ -106,7 +105,7 @@ export function createSpendReader(tables: Pick<Tables, 'get'>, today: () => stri
 export function cutUsage(records: readonly UsageRecord[], rows: RowReader): readonly TableOp[] {
   const changes = new Map<string, Row<'usage'>>();
   for (const record of records) {
-    const { day, pull } = attributeUsage(record, rows) ?? { day: toUtcDay(record.at), pull: '' };
+    const { day, pull } = attributeUsage(record, rows) ?? { day: formatUtcDay(record.at), pull: '' };
     const key = tableKey(USAGE_BY_CHANGE, day, pull);
     changes.set(key, addFigures(changes.get(key) ?? rows.get('usage', key), toUsageRow(record), 1));
   }
@@ -166,7 +165,7 @@ function buildUsageOps(
   const spent = new Map<string, Row<'spent'>>();
   for (const record of records) {
     const { at, eventId, slot, general, repository, provider, model, modelClass } = record;
-    const day = toUtcDay(at);
+    const day = formatUtcDay(at);
     const dayKey = tableKey(section, day, general, repository, provider, model, modelClass);
     for (const key of section === USAGE_HELD ? [dayKey, tableKey(USAGE_BY_TASK, eventId, slot)] : [dayKey]) {
       usage.set(key, addFigures(usage.get(key) ?? rows.get('usage', key), toUsageRow(record), sign));

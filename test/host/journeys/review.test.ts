@@ -158,7 +158,7 @@ test('journey / review / the overview shows what reviews and fixes cost, and kee
   await merged.click();
   await page.getByRole('link', { name: 'Add a voucher' }).click();
   await page.getByRole('row', { name: /complete no price for [\d,]+ tokens/ }).waitFor();
-  await page.getByRole('row', { name: /^Answers and other work no price for [\d,]+ tokens/ }).waitFor();
+  await page.getByRole('row', { name: /^Answers, expired events and other work no price for [\d,]+ tokens/ }).waitFor();
   await dashboard.card('Merged with 1 serious finding open').waitFor();
   assert.equal(await dashboard.card(FINDING.title).locator('.state').innerText(), 'open');
   await dashboard.checkLooks('pull-request-merged');

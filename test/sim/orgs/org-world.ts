@@ -3,9 +3,9 @@ import { Approvals } from '../../../operator/people/approvals.ts';
 import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
 import type { Credential } from '../../../protocols/orgs/credential.ts';
+import { formatUtcDay } from '../../../protocols/time.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
-import { toUtcDay } from '../../../roles/replica/tables/usage.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { MemoryBlobs } from '../../fakes/memory-blobs.ts';
 import { ADDRESSES } from '../../fakes/platform.ts';
@@ -465,7 +465,7 @@ function standpointOf(host: OrgHost | undefined): Standpoint | undefined {
       if (row === undefined) return [];
       const { at, origin } = row;
       // An event that follows an approval is the same task.
-      return toUtcDay(at) !== day || id.endsWith('.approved') ? [] : [{ id, isOwn: origin === host.identity.peer }];
+      return formatUtcDay(at) !== day || id.endsWith('.approved') ? [] : [{ id, isOwn: origin === host.identity.peer }];
     });
   return { terms: host.node.terms(), broughtBy };
 }

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadUsageView } from '../../../operator/views/usage-view.ts';
+import { loadPullRequestUsage, loadUsageView } from '../../../operator/views/usage-view.ts';
 import { USAGE_GROUPS } from '../../../protocols/api/usage.ts';
 import { sumUsage } from '../../../protocols/display/usage-text.ts';
 import { effectKey } from '../../../protocols/effects/effects.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import { INTERNAL_QUESTION_TYPE, OPERATOR_QUESTION_TYPE, SCHEDULE_TYPE } from '../../../protocols/node-tools.ts';
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import { DAY_MS, formatUtcDay } from '../../../protocols/time.ts';
 import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
 import { Draft } from '../../../roles/replica/tables/draft.ts';
-import { cutUsage, toUtcDay } from '../../../roles/replica/tables/usage.ts';
+import { cutUsage } from '../../../roles/replica/tables/usage.ts';
 import { codeGenerationRecord, usageRecord } from '../../fakes/agent-records.ts';
 import { UsageLog } from '../../fakes/governed.ts';
 import { eventId, eventRecord } from '../../fakes/records.ts';
@@ -119,11 +119,17 @@ test('operator / usage / what a change cost is the sum of all that worked on it,
     { name: 'acme/app#7', ...figures(2, 420_000) },
     { name: '', ...figures(1, 210_000) },
   ];
-  assert.deepEqual(await told(), lines);
+  const readPages = () =>
+    Array.fromAsync(['acme/app#8', 'acme/app#7'], (subject) =>
+      loadPullRequestUsage({ subject, eventIds: [1, 2, 3].map((each) => eventId(each)), now: NOW }, node.disk),
+    );
+  // A page has no period, so it includes the call of September.
+  const pages = [figures(1, 5_000_000), figures(3, 630_000)];
+  assert.deepEqual([await told(), await readPages()], [lines, pages]);
   const draft = new Draft(node.disk);
   draft.apply(cutUsage(records.slice(0, 3), draft));
   await node.disk.commit({ batches: [], ops: draft.ops() });
-  assert.deepEqual(await told(), lines);
+  assert.deepEqual([await told(), await readPages()], [lines, pages]);
 });
 
 test('operator / usage / an asker pays for the questions that generals asked for them, and for nothing else', async () => {
@@ -170,10 +176,10 @@ test('operator / usage / over 40 days, the lines of every grouping add up to the
   draft.apply(cutUsage(calls.slice(0, 99), draft));
   await node.disk.commit({ batches: [], ops: draft.ops() });
   for (const days of [1, 2, 3, 7, 30, 90]) {
-    const since = toUtcDay(NOW - (days - 1) * DAY_MS);
+    const since = formatUtcDay(NOW - (days - 1) * DAY_MS);
     for (const repository of [undefined, 'acme/app', 'acme/none']) {
       const wanted = calls.filter(
-        (call) => toUtcDay(call.at) >= since && call.repository === (repository ?? call.repository),
+        (call) => formatUtcDay(call.at) >= since && call.repository === (repository ?? call.repository),
       );
       const expected = sumUsage(wanted.map((call) => ({ ...call, calls: 1 })));
       for (const by of USAGE_GROUPS) {

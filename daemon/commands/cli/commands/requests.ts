@@ -4,6 +4,7 @@ import type { DeadLetterSelection } from '#protocols/api/work.ts';
 import { KINDS, SEVERITIES } from '#protocols/events/event-constants.ts';
 import { resolveGeneralName } from '#protocols/generals.ts';
 import { DAY_MS } from '#protocols/time.ts';
+import { findFirstDay } from '#protocols/work/period.ts';
 import { type Args, getString, isOn, usageError } from '../args.ts';
 import type { OperatorClient } from '../client/client.ts';
 import type { Terminal } from '../terminal.ts';
@@ -98,5 +99,5 @@ export async function parseSinceDay(args: Args): Promise<string | undefined> {
   const { parseDuration } = await import('#protocols/settings/units.ts');
   const ms = parseDuration(text);
   if (ms === undefined) throw usageError(`--since takes a date like 2026-11-01 or a duration like 7d, not ${text}`);
-  return new Date(Math.max(0, Date.now() - Math.max(0, ms - DAY_MS))).toISOString().slice(0, 10);
+  return findFirstDay(Date.now(), ms / DAY_MS);
 }

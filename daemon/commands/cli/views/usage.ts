@@ -6,6 +6,7 @@ import {
   isUnpricedUsage,
 } from '#protocols/display/usage-text.ts';
 import { formatNanoUsd } from '#protocols/work/cost.ts';
+import { formatPeriod } from '#protocols/work/period.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
@@ -32,7 +33,7 @@ function renderUsageTable({ by, since, lines, total }: UsageView, display: Displ
   ];
   const all = lines.length > 1 ? [...lines, { name: 'all', ...total }] : lines;
   const notes = [
-    `since ${since}, tokens as counted by the providers`,
+    `${formatPeriod(since)}, tokens as counted by the providers`,
     "whole UTC days only; the dashboard's overview shows the cost by hour",
     ...describeUsageNames({ by, lines }),
     ...(lines.some(isUnpricedUsage) ? [UNPRICED_NOTE] : []),

@@ -26,7 +26,7 @@ export function toTask(view: ExplainView, context = ''): Task {
 }
 
 function readAnswers(view: ExplainView): AnswersView {
-  return buildAnswersView({ eventId: view.eventId, asked: [], notAsked: [] }, view);
+  return buildAnswersView(view, { eventId: view.eventId, asked: [], notAsked: view.question?.notAsked ?? [] });
 }
 
 function toState(state: AnswersView['state'], { tasks }: ExplainView): string {

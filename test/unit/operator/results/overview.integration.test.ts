@@ -3,10 +3,14 @@ import { type TestContext, test } from 'node:test';
 import { SUMMARY_SLOT } from '../../../../agents/review/queries/history.ts';
 import { loadOverview } from '../../../../operator/results/overview.ts';
 import { Summaries } from '../../../../operator/results/summaries.ts';
+import { loadUsageView } from '../../../../operator/views/usage-view.ts';
 import type { OverviewQuery, SubjectFinding } from '../../../../protocols/api/results.ts';
+import { USAGE_GROUPS } from '../../../../protocols/api/usage.ts';
+import { sumUsage } from '../../../../protocols/display/usage-text.ts';
 import { buildEventId, buildSlotId, type EventId } from '../../../../protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
 import { combineIncompleteStates } from '../../../../protocols/work/incomplete.ts';
+import { findFirstDay, formatPeriod } from '../../../../protocols/work/period.ts';
 import type { Result } from '../../../../protocols/work/result.ts';
 import { PROOF_TYPE } from '../../../../roles/policy/proof.ts';
 import { usageRecord } from '../../../fakes/agent-records.ts';
@@ -76,7 +80,7 @@ async function open(t: TestContext, remarks: ReadonlyMap<EventId, readonly Subje
   const parts = { ...logs, summaries };
   const load = (query: Partial<OverviewQuery> = {}, now = AT + 60_000) =>
     loadOverview({ days: 7, ...query, now, keepMs }, parts);
-  return { append: parts.append, load };
+  return { append: parts.append, load, parts };
 }
 
 test('overview / times only complete reviews, and counts none that still runs', async (t) => {
@@ -234,5 +238,42 @@ test('overview / by hour and by repository', async (t) => {
     const owned = (await load({ ...range, repository: 'acme' })).total;
     assert.deepEqual([owned.reviews.done, owned.costNanoUsd, owned.reviewCost?.nanoUsd], [2, 120, 60]);
     assert.equal((await load({ ...range, repository: 'acm' })).total.costNanoUsd, 0);
+  }
+});
+
+test('overview / around midnight, it has the sum of every grouping of usage, or names another period', async (t) => {
+  const { append, load, parts } = await open(t);
+  const midnight = AT - (AT % DAY_MS) + DAY_MS;
+  for (const [i, repository] of ['acme/app', 'acme/web'].entries()) {
+    const [before, after] = [1 + 2 * i, 2 + 2 * i];
+    const call = (number: number, amount: number, at: number) => pay(number, amount * 10 ** i, { at, repository });
+    // The first review continues after midnight.
+    await append(...work(before, { [SECURITY]: READ }, { repository, at: midnight - 2 }));
+    await append(...work(after, { [SECURITY]: READ }, { repository, at: midnight, head: 'bbb' }));
+    await append(call(before, 1, midnight - 1), call(before, 2, midnight), call(after, 4, midnight + 1));
+  }
+  for (const now of [midnight + 60_000, midnight + DAY_MS - 1]) {
+    for (const [repository, factor] of [
+      ['acme/app', 1],
+      ['acme/web', 10],
+      [undefined, 11],
+    ] as const) {
+      for (const days of [1, 3, 7, 30, 90]) {
+        const overview = await load({ days, repository }, now);
+        const expected = [overview.days[0]?.day, factor * (days === 1 ? 6 : 7)];
+        assert.equal(overview.total.costNanoUsd, expected[1]);
+        for (const by of USAGE_GROUPS) {
+          const usage = await loadUsageView({ by, since: findFirstDay(now, days), repository, now }, parts.tables);
+          assert.deepEqual([usage.since, sumUsage(usage.lines).costNanoUsd], expected, `${days} days by ${by}`);
+        }
+      }
+      const { hours = [], total } = await load({ hours: 24, repository }, now);
+      const isToday = formatPeriod(hours[0]?.at ?? 0) === formatPeriod(findFirstDay(now, 1));
+      // By hour, a call counts at the time of its event, which the overview says.
+      assert.deepEqual(
+        [isToday, total.costNanoUsd],
+        now < midnight + HOUR_MS ? [false, factor * 7] : [true, factor * 4],
+      );
+    }
   }
 });

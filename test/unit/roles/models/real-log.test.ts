@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
-import { createSpendReader, toUtcDay } from '../../../../roles/replica/tables/usage.ts';
+import { formatUtcDay } from '../../../../protocols/time.ts';
+import { createSpendReader } from '../../../../roles/replica/tables/usage.ts';
 import { recordsOn } from '../../../fakes/general-node.ts';
 import { choiceOf, FakeProvider, governed, saying, spenderOf } from '../../../fakes/governed.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';
@@ -49,7 +50,7 @@ test('models / log / with the real log, too, no order of calls exceeds the limit
     }),
   );
   await settled();
-  const spent = createSpendReader(disk, () => toUtcDay(runtime.wall()))({ scope: 'day', name: '' });
+  const spent = createSpendReader(disk, () => formatUtcDay(runtime.wall()))({ scope: 'day', name: '' });
   const answered = outcomes.filter((outcome) => outcome === 'answered').length;
   assert.equal(spent.tokens, answered * 100);
   assert.ok(spent.tokens <= 2_000);

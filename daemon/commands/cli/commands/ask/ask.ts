@@ -33,7 +33,7 @@ export async function printAnswers(
   args: Args,
   terminal: Terminal,
 ): Promise<number> {
-  const load = async () => buildAnswersView(asked, await client.explain(asked.eventId));
+  const load = async () => buildAnswersView(await client.explain(asked.eventId), asked);
   const end = performance.now() + waitMs;
   const ended = new AbortController();
   const progress = createStepProgress(terminal);

@@ -8,6 +8,7 @@ import { buildEventHref } from '../router.ts';
 import { isAboutEvents, type QueryState, useQuery } from '../use-query.ts';
 import { ActionForm } from './action-form.tsx';
 import { AskedQuestions } from './asked-questions.tsx';
+import { NotAsked } from './not-asked.tsx';
 import './conversation.css';
 import { Markdown } from './markdown.tsx';
 import { QueryResult } from './query-result.tsx';
@@ -69,8 +70,7 @@ function Exchange({ id }: { readonly id: string }) {
 
 function ExchangeCard({ view }: { readonly view: ExplainView }) {
   const { eventId, actor, receivedAt, question, command, title, tasks } = view;
-  const asked = tasks.map(({ general, result }) => (result ? `${general} in ${result.cluster}` : general));
-  const { answers, state } = buildAnswersView({ eventId, asked, notAsked: [] }, view);
+  const { answers, state, notAsked } = buildAnswersView(view);
   return (
     <section class="card exchange">
       <p class="quiet">
@@ -78,6 +78,7 @@ function ExchangeCard({ view }: { readonly view: ExplainView }) {
         <a href={buildEventHref(eventId)}>details</a>
       </p>
       {command === undefined && <Prose>{question?.text ?? title}</Prose>}
+      <NotAsked reasons={notAsked} />
       <div aria-live="polite">
         {answers.map((line, at) => (
           <Answer key={line.from} line={line}>

@@ -3,8 +3,7 @@ import { useQuery } from '../use-query.ts';
 import { Choice } from './filters.tsx';
 import { sanitizeText } from './format.ts';
 
-const RANGES = [
-  ['hours', '24'],
+const DAY_RANGES = [
   ['days', '3'],
   ['days', '7'],
   ['days', '30'],
@@ -24,12 +23,13 @@ export function readScope(defaultDays = '7'): Scope {
 }
 
 /** Chooses the range and the repository of the current view, and keeps its other parameters. */
-export function RangePicker({ range, repository }: Scope) {
+export function RangePicker({ range, repository, hasHours = true }: Scope & { readonly hasHours?: boolean }) {
   const { view, query } = route.value;
+  const offered = [hasHours ? (['hours', '24'] as const) : (['days', '1'] as const), ...DAY_RANGES];
   // The URL may name a range that is not offered.
-  const ranges = RANGES.some(([unit, length]) => range[unit] === length)
-    ? RANGES
-    : [...Object.entries(range), ...RANGES];
+  const ranges = offered.some(([unit, length]) => range[unit] === length)
+    ? offered
+    : [...Object.entries(range), ...offered];
   const connected = useQuery('repositories', {}).answer?.repositories ?? [];
   const repositories = [...new Set([...connected.map(({ name }) => name), repository])].filter(Boolean);
   return (
@@ -41,7 +41,7 @@ export function RangePicker({ range, repository }: Scope) {
             href={buildHref(view, '', { ...query, days: '', hours: '', [unit]: length })}
             aria-current={unit in range && (range.days ?? range.hours) === length ? 'page' : undefined}
           >
-            {length} {length === '1' ? unit.slice(0, -1) : unit}
+            {length !== '1' ? `${length} ${unit}` : unit === 'days' ? 'Today' : '1 hour'}
           </a>
         ))}
       </nav>

@@ -1,8 +1,8 @@
 import type { UsageFigures, UsageGroup, UsageLine, UsageView } from '#protocols/api/usage.ts';
 import { describeUsageNames, formatUsageCost, formatUsageName, sumUsage } from '#protocols/display/usage-text.ts';
-import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
+import { DEFAULT_PERIOD_DAYS, findFirstDay, findFirstDayOfMonth, formatPeriod } from '#protocols/work/period.ts';
 import { computeUsedShare, formatBudgets, type Setting } from '../parts/budget-lines.ts';
-import { count, formatDollars } from '../parts/format.ts';
+import { count, formatDollars, sanitizeText } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { RangePicker, readScope, type Scope } from '../parts/range-picker.tsx';
 import { renderHiddenHeader, renderNumberHeader, Table } from '../parts/table.tsx';
@@ -25,8 +25,6 @@ const GROUPS: Readonly<Record<Group, string>> = {
   day: 'Day',
 };
 
-/** As for `mindmesh usage`. */
-const DEFAULT_DAYS = '30';
 /** A model call changes the sums without a message. */
 const LIVE: QueryOptions = { ...SCANNING, everyMs: 60_000 };
 
@@ -36,11 +34,14 @@ const isGroup = (text: string): text is Group => Object.hasOwn(GROUPS, text);
 export function Cost() {
   const { by: requested = 'general' } = route.value.query;
   const by = isGroup(requested) ? requested : 'general';
-  const scope = readScope(DEFAULT_DAYS);
+  const { range, repository } = readScope(String(DEFAULT_PERIOD_DAYS));
+  // The sums are kept by day, so hours mean what they do for `mindmesh usage --since`.
+  const days = range.hours === undefined ? Number(range.days) : Math.ceil(Number(range.hours) / 24);
+  const scope = { range: { days: String(days) }, repository };
   return (
     <>
       <h1>Cost</h1>
-      <RangePicker {...scope} />
+      <RangePicker {...scope} hasHours={false} />
       <nav class="tabs" aria-label="Groups">
         {Object.entries(GROUPS).map(([name, title]) => (
           <a
@@ -58,21 +59,34 @@ export function Cost() {
   );
 }
 
-function Spending({ by, range: { days, hours }, repository }: Scope & { readonly by: Group }) {
+function Spending({ by, range: { days }, repository }: Scope & { readonly by: Group }) {
   const ownOrg = useQuery('status').answer?.org ?? 'this organisation';
-  const spanMs = hours === undefined ? (Number(days) - 1) * DAY_MS : (Number(hours) - 1) * HOUR_MS;
   // The node rejects a range that is no number.
-  const since = new Date(now.value - spanMs).toJSON()?.slice(0, 10) ?? hours ?? days;
+  const since = Number.isNaN(Number(days)) ? days : findFirstDay(now.value, Number(days));
   const query = useQuery('usage', { by: by === 'org' ? 'repository' : by, since, repository }, LIVE);
   return (
-    <>
-      <QueryResult asked={query}>
-        {(usage) => (
+    <QueryResult asked={query}>
+      {(usage) =>
+        usage.lines.length === 0 ? (
+          <NoCalls since={usage.since} repository={repository} />
+        ) : (
           <Usage by={by} usage={by === 'org' ? { ...usage, lines: groupByOrg(usage.lines, ownOrg) } : usage} />
-        )}
-      </QueryResult>
-      {hours && <p class="quiet">These sums are kept by whole UTC days, so they can exceed the overview's.</p>}
-    </>
+        )
+      }
+    </QueryResult>
+  );
+}
+
+function NoCalls({ since, repository }: { readonly since: string; readonly repository: string }) {
+  const hasNoModel = useQuery('status').answer?.model === 'offline-rules';
+  return (
+    <Empty title={`No model calls${repository && ` for ${sanitizeText(repository)}`} ${formatPeriod(since)}.`}>
+      {hasNoModel && repository === '' && (
+        <>
+          This node has no model. Run <code>mindmesh config explain model.apiKey</code> to see how to set one.
+        </>
+      )}
+    </Empty>
   );
 }
 
@@ -93,19 +107,11 @@ interface UsageProps {
 
 function Usage({ by, usage }: UsageProps) {
   const { since, lines, total } = usage;
-  if (lines.length === 0) {
-    return (
-      <Empty title={`No model calls since ${since}.`}>
-        Without a model, generals use fixed rules. Run <code>mindmesh config explain model.apiKey</code> to see how to
-        set one.
-      </Empty>
-    );
-  }
   const maxCost = Math.max(...lines.map(({ costNanoUsd }) => costNanoUsd), 1);
   return (
     <>
       <p>
-        <strong>{formatUsageCost(total, formatDollars)}</strong> since {since} (UTC) for {count(total.calls, 'call')}
+        <strong>{formatUsageCost(total, formatDollars)}</strong> {formatPeriod(since)} for {count(total.calls, 'call')}
       </p>
       <Table
         columns={[
@@ -145,11 +151,11 @@ function Budgets() {
   const query = useQuery('config');
   const inherited = useQuery('status').answer?.inherited ?? [];
   const settings = [...(query.answer ?? []), ...inherited];
-  const today = new Date(now.value).toISOString().slice(0, 10);
+  const today = findFirstDay(now.value, 1);
   return (
     <>
       <h2>Budgets</h2>
-      <QueryResult asked={useQuery('usage', { by: 'day', since: `${today.slice(0, 8)}01` }, LIVE)}>
+      <QueryResult asked={useQuery('usage', { by: 'day', since: findFirstDayOfMonth(now.value) }, LIVE)}>
         {({ lines, total }) => (
           <>
             <Spent period="day" spent={sumUsage(lines.filter(({ name }) => name === today))} settings={settings} />

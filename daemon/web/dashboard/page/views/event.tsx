@@ -13,6 +13,7 @@ import { Effects } from '../parts/effects.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { count, formatElapsed, formatEventState, formatKind } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
+import { NotAsked } from '../parts/not-asked.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
 import { Redirect } from '../parts/redirect.tsx';
 import { ReviewCard } from '../parts/review-card.tsx';
@@ -104,6 +105,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
           Replay
         </ActionButton>
       </div>
+      <NotAsked reasons={view.question?.notAsked} />
       {view.review && <ReviewCard review={view.review} />}
       <h2>{campaign ? 'Repositories' : count(view.tasks.length, 'task')}</h2>
       {campaign && <CampaignTable eventId={eventId} campaign={campaign} />}

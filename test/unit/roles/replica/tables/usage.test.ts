@@ -1,18 +1,19 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { PROJECTIONS } from '../../../../../daemon/node/agents.ts';
+import { formatUtcDay } from '../../../../../protocols/time.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../../../../roles/replica/log/rebuild.ts';
 import { Retention } from '../../../../../roles/replica/retention/retention.ts';
 import { Projector } from '../../../../../roles/replica/tables/projector.ts';
-import { createSpendReader, getTaskUsage, toUtcDay } from '../../../../../roles/replica/tables/usage.ts';
+import { createSpendReader, getTaskUsage } from '../../../../../roles/replica/tables/usage.ts';
 import { usageRecord } from '../../../../fakes/agent-records.ts';
 import { statusRecord } from '../../../../fakes/records.ts';
 import { type ReplicaNode, startedNode } from '../../../../fakes/replica-node.ts';
 
 const DAY_MS = 86_400_000;
 const AT = 1_700_000_000_000;
-const FIRST_DAY = toUtcDay(AT);
+const FIRST_DAY = formatUtcDay(AT);
 
 async function sweep({ replica, disk, runtime, meter, peer: self }: ReplicaNode): Promise<void> {
   const parts = { replica, disk, tables: disk, runtime, meter, lowestOf: () => Number.POSITIVE_INFINITY };

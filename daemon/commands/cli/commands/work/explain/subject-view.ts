@@ -15,6 +15,7 @@ import {
   REVIEW_STATE_LABELS,
   UNKNOWN_FINDINGS,
 } from '#protocols/display/results-text.ts';
+import { formatPeriod } from '#protocols/work/period.ts';
 import { REVIEW_CAUSES } from '#protocols/work/review-state.ts';
 import { renderFacts } from '../../../output/facts.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
@@ -64,6 +65,7 @@ function renderSubject(view: SubjectView, display: Display): string {
     costUsd,
     isUnpriced = false,
   } = view;
+  const period = view.costSince === undefined ? '' : ` ${formatPeriod(view.costSince)}`;
   const facts: [string, string][] = [
     ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
     ['work', state],
@@ -73,7 +75,7 @@ function renderSubject(view: SubjectView, display: Display): string {
     ...(view.dismissed ? [['dismissed', formatDismissed(view.dismissed)] satisfies [string, string]] : []),
     ...(view.overrides ?? []).map((each): [string, string] => ['override', describeHeadOverride(each)]),
     ...(view.expiredOverrides ?? []).map((each): [string, string] => ['override', describeFindingOverride(each)]),
-    ['cost', view.unknownUpTo ? 'unknown' : formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced })],
+    ['cost', formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced }) + period],
     ...(view.reviews ?? []).map((line): [string, string] => [
       'review of',
       `${line.head.slice(0, 7)}: ${formatReviewState(line, view.review)}, ${formatCost(line.cost)}`,

@@ -27,7 +27,8 @@ export function formatEntry(entry: TimelineEntry, display: Display): string[] {
   const written = effects.map((effect) => effectLine({ ...effect, intended: [], doneBy: undefined }, {}));
   const lines = text?.split('\n').filter(Boolean) ?? [];
   const said = lines.flatMap((line) => wrap(sanitize(line), textWidth(display, 4))).map((line) => `> ${line}`);
-  return [head, ...indentLines([...said, ...tasks.flatMap((task) => formatTask(task, display)), ...written])];
+  const gaps = (entry.notAsked ?? []).flatMap((reason) => wrap(sanitize(`${reason}.`), textWidth(display, 2)));
+  return [head, ...indentLines([...said, ...gaps, ...tasks.flatMap((task) => formatTask(task, display)), ...written])];
 }
 
 function formatTask(task: TimelineTask, display: Display): string[] {

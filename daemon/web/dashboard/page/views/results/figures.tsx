@@ -3,7 +3,9 @@ import { sumBy } from '#lib/sum.ts';
 import type { Figures, Overview, WorkCounts } from '#protocols/api/results.ts';
 import { SEVERITIES } from '#protocols/events/event-constants.ts';
 import { formatAmount } from '#protocols/work/cost.ts';
+import { findFirstDayOfMonth, formatPeriod } from '#protocols/work/period.ts';
 import { count, formatDollars, formatElapsed } from '../../parts/format.ts';
+import { now } from '../../parts/time.tsx';
 import { buildHref } from '../../router.ts';
 import { useQuery } from '../../use-query.ts';
 import { Chart, listPeriods, type Series } from './chart.tsx';
@@ -89,20 +91,20 @@ function CostChart({ overview, repository }: FiguresProps) {
     return typeof usd === 'number' && repository === '' ? usd * 1e9 : undefined;
   };
   const [daily, monthly] = [readBudget('day'), readBudget('month')];
-  const today = days.at(-1)?.day ?? new Date(hours?.at(-1)?.at ?? 0).toISOString();
   const { answer: month } = useQuery(
     'usage',
-    { by: 'day', since: `${today.slice(0, 8)}01` },
+    { by: 'day', since: findFirstDayOfMonth(now.value) },
     { when: monthly !== undefined },
   );
+  const period = hours ? `for events ${formatPeriod(hours[0]?.at ?? 0)}` : formatPeriod(days[0]?.day ?? 0);
+  const share =
+    month && monthly && `month: ${Math.floor((100 * month.total.costNanoUsd) / monthly)}% of $${monthly / 1e9}`;
   return (
     <Chart
       title="Cost"
       href={buildHref('cost', '', { [hours ? 'hours' : 'days']: String((hours ?? days).length), repository })}
       value={formatAmount({ nanoUsd: total.costNanoUsd, isUnpriced }, formatDollars)}
-      note={
-        month && monthly ? `month: ${Math.floor((100 * month.total.costNanoUsd) / monthly)}% of $${monthly / 1e9}` : ''
-      }
+      note={[period, share].filter(Boolean).join('; ')}
       // The cost by day outlives the events.
       periods={listPeriods(hours ? overview : { ...overview, keptSince: undefined })}
       series={[{ name: 'spent', tone: 'usual', read: (each) => each.costNanoUsd }]}

@@ -43,7 +43,7 @@ export function ReviewCosts({ reviews = [], total }: ReviewCostsProps) {
         ))}
         {rest.tokens > 0 && (
           <tr>
-            <td colSpan={3}>Answers and other work</td>
+            <td colSpan={3}>Answers, expired events and other work</td>
             <td class="review-cost">{formatCost(rest)}</td>
           </tr>
         )}

@@ -7,6 +7,7 @@ import {
   isUnfixed,
   UNKNOWN_FINDINGS,
 } from '#protocols/display/results-text.ts';
+import { formatPeriod } from '#protocols/work/period.ts';
 import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';
@@ -71,7 +72,10 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
             <Text>{`not reviewed: ${review.why}`}</Text>
           </li>
         )}
-        <li>{view.unknownUpTo ? 'total cost unknown' : formatCost(cost)}</li>
+        <li>
+          {formatCost(cost)}
+          {view.costSince !== undefined && ` ${formatPeriod(view.costSince)}`}
+        </li>
         {links.map(({ name, url }) => (
           <li key={name}>
             <Link to={url}>{`${name === 'forge' ? 'view' : name} on ${URL.parse(url)?.hostname ?? 'its source'}`}</Link>

@@ -5,6 +5,7 @@ import { AskedQuestions } from '../../parts/asked-questions.tsx';
 import { Effects } from '../../parts/effects.tsx';
 import { count, formatElapsed, formatKind } from '../../parts/format.ts';
 import { Markdown } from '../../parts/markdown.tsx';
+import { NotAsked } from '../../parts/not-asked.tsx';
 import { State } from '../../parts/state.tsx';
 import { Text } from '../../parts/text.tsx';
 import { Ago } from '../../parts/time.tsx';
@@ -69,6 +70,7 @@ function Entry({ entry }: { readonly entry: TimelineEntry }) {
       ) : (
         quote
       )}
+      <NotAsked reasons={entry.notAsked} />
       {tasks.map((task, index) => (
         <TaskSpan key={index} task={task} from={at} to={end} isAlone={tasks.length === 1} />
       ))}

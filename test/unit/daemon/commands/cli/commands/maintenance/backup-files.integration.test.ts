@@ -11,10 +11,11 @@ import { defaultNodePaths } from '../../../../../../../daemon/node/config/node-p
 import { readNodeFiles } from '../../../../../../../daemon/node/node-files.ts';
 import { loadUsageView } from '../../../../../../../operator/views/usage-view.ts';
 import type { BackupFile } from '../../../../../../../protocols/backup.ts';
+import { formatUtcDay } from '../../../../../../../protocols/time.ts';
 import { tableKey } from '../../../../../../../roles/ports/store/tables.ts';
 import { streamBackup } from '../../../../../../../roles/replica/backup/backup.ts';
 import { put } from '../../../../../../../roles/replica/tables/projection.ts';
-import { createSpendReader, toUtcDay, USAGE_CUT } from '../../../../../../../roles/replica/tables/usage.ts';
+import { createSpendReader, USAGE_CUT } from '../../../../../../../roles/replica/tables/usage.ts';
 import { peerNamed } from '../../../../../../fakes/cards.ts';
 import { AT } from '../../../../../../fakes/records.ts';
 import { openQuietly, startReplica } from '../../../../../../support/replica-store.ts';
@@ -99,7 +100,7 @@ test('cli / backup / usage that no log tells of any more comes back, for people 
   const node = await nodeWith(t, []);
   const row = { calls: 2, promptTokens: 10, completionTokens: 1, costNanoUsd: 5 };
   const keyOf = (i: number) =>
-    tableKey(USAGE_CUT, toUtcDay(AT), 'security-general', `acme/r${i}`, 'openai', 'gpt', 'small');
+    tableKey(USAGE_CUT, formatUtcDay(AT), 'security-general', `acme/r${i}`, 'openai', 'gpt', 'small');
   await node.store.disk.commit({
     batches: [],
     ops: Array.from({ length: 450 }, (_, i) => put('usage', keyOf(i), row)),
@@ -110,7 +111,7 @@ test('cli / backup / usage that no log tells of any more comes back, for people 
   try {
     const { tables } = await startReplica(store);
     assert.equal((await loadUsageView({ by: 'general', now: AT }, tables)).total.calls, 900);
-    assert.deepEqual(createSpendReader(tables, () => toUtcDay(AT))({ scope: 'day', name: '' }), {
+    assert.deepEqual(createSpendReader(tables, () => formatUtcDay(AT))({ scope: 'day', name: '' }), {
       nanoUsd: 2_250,
       tokens: 4_950,
     });
