@@ -28,6 +28,7 @@ import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
 import { selectCurrentMembers } from '#roles/replica/queries/nodes/current-members.ts';
 import { withOfflineNodes } from '#roles/replica/queries/nodes/offline-nodes.ts';
+import { listSessionActions } from '#roles/replica/queries/session-actions.ts';
 import { isCancelled } from '#roles/replica/queries/session-orders.ts';
 import { type EventHistory, isEnded, type Task } from '#roles/replica/tables/event-history.ts';
 import { COUNTERS, readCount } from '#roles/replica/tables/events.ts';
@@ -90,8 +91,8 @@ export class Queries {
     this.#self = self;
     this.#retentionMs = retentionMs;
     this.#clusterLabel = clusterLabel;
-    this.#parts = parts;
-    this.#watch = new EventWatch({}, parts);
+    this.#parts = withOfflineNodes(parts);
+    this.#watch = new EventWatch({}, this.#parts);
   }
 
   /** Returns this node, and the others except forgotten and replaced ones. */
@@ -153,7 +154,7 @@ export class Queries {
     const circuitsOf = (general: string) => this.#listCircuits(general);
     const names = await this.#loadNames();
     const awaited = await this.#findAwaitedApprovals(history);
-    const review = history.event && (await loadReviewView(history.event.subject, withOfflineNodes(this.#parts)));
+    const review = history.event && (await loadReviewView(history.event.subject, this.#parts));
     const mayBeQueued = history.tasks.some(({ state }) => state === 'offered' || state === 'accepted');
     const describeQueue = mayBeQueued ? await this.loadQueues() : undefined;
     const followUps = await loadFollowUpIds(eventId, this.#parts.tables);
@@ -169,6 +170,7 @@ export class Queries {
       describeWait: (task) =>
         this.describeWait(task, history.event) ?? describeQueue?.(task, history.event?.subject ?? ''),
       findOfflineHolder: this.findOfflineHolder,
+      listActions: (task) => listSessionActions(history, task, this.#parts.tables),
       isCancelled: (task) => isCancelled(eventId, task, this.#parts.tables),
       findInterim: (task) => getInterimResult(eventId, task, this.#parts.tables)?.result,
       awaited,

@@ -144,6 +144,8 @@ export const NodeCardSchema = z.object({
    * sends it development.
    */
   proofSandbox: z.literal(true).optional(),
+  /** It has `runs`, so its generals may hand a task to a coding agent. */
+  requestsRuns: z.literal(true).optional(),
   /** With `effects.checks`, in any role: its GitHub App, or `token`. Only the same author can complete a check there. */
   checkAuthor: z.string().optional(),
   /**

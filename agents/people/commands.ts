@@ -5,14 +5,12 @@ import type { ApproverOptions } from '#roles/policy/approvers.ts';
 import { type CommandOf, type CommentCommand, isRouted, listEventCommands } from '#roles/policy/commands.ts';
 import { buildOrderRecords } from '#roles/policy/session-order.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
-import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { canActorUse } from '#roles/replica/queries/permissions.ts';
-import { selectTasksForOrder } from '#roles/replica/queries/session-orders.ts';
-import { loadOpenSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { Approvals } from '../develop/routing/approvals.ts';
 import { buildForgetRecord, getLessonRow } from '../repository/lessons/queries.ts';
 import { listOverrideCommands } from '../review/overrides/override.ts';
+import { judgeCommentOrder } from './comment-orders.ts';
 import { buildOverrideRecords } from './overrides.ts';
 import { restateCommands } from './restated-commands.ts';
 
@@ -65,19 +63,13 @@ export class PeopleCommands implements Adviser {
     return row === undefined || row.forgotten ? [] : [buildForgetRecord(row.lesson, { by: event.actor, at })];
   }
 
-  /** Applies a command to all open events of the subject except the comment's own. */
   async #buildSessionOrders(
-    { id, subject, actor: by }: MeshEvent,
+    event: MeshEvent,
     command: CommandOf<'pause' | 'resume' | 'cancel' | 'steer'>,
     at: number,
   ): Promise<NewRecord[]> {
-    const order = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };
-    const records: NewRecord[] = [];
-    for (const eventId of await loadOpenSubjectEventIds(subject, this.#parts.tables)) {
-      if (eventId === id) continue;
-      const history = await loadEventHistory(eventId, this.#parts);
-      for (const task of selectTasksForOrder(history, order.order)) records.push(...buildOrderRecords(task, order));
-    }
-    return records;
+    const order = { order: command.name, by: event.actor, at, ...(command.name === 'steer' && { text: command.text }) };
+    const judged = await judgeCommentOrder(event, command.name, this.#parts);
+    return judged.flatMap((task) => (task.refusal === undefined ? buildOrderRecords(task, order) : []));
   }
 }

@@ -3,6 +3,7 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
 import { mayBuildIssues } from '#protocols/work/builders.ts';
+import type { SessionAction } from '#protocols/work/session-action.ts';
 import type { CommentCommand } from '#roles/policy/commands.ts';
 import { hasProveCommand } from '#roles/policy/proof.ts';
 import { listNamedSpecialists } from '#roles/policy/review.ts';
@@ -15,6 +16,7 @@ import { isFeedbackOnOwnPull } from '../develop/routing/fix-request.ts';
 import { computeEventTextHash, READY_LABEL } from '../develop/tables/development-rule.ts';
 import { countDevelopments, loadDevelopmentState } from '../develop/tables/rounds.ts';
 import { isTaskOf } from '../review/queries/review-tasks.ts';
+import { judgeCommentOrder } from './comment-orders.ts';
 
 export interface DecidedComment {
   readonly event: MeshEvent;
@@ -52,12 +54,8 @@ async function explainUnmet(
     case 'resume':
     case 'cancel':
     case 'steer':
-      if (
-        (name === 'steer' && generals.some((general) => hasTrait(general, 'develops'))) ||
-        (await hasOrdered(comment, parts))
-      )
-        return undefined;
-      return `No agent is working on this now, so there is nothing to ${name}.`;
+      if (name === 'steer' && generals.some((general) => hasTrait(general, 'develops'))) return undefined;
+      return explainOrder(name, comment, parts);
     case 'fix':
       return explainFix(event, generals, parts);
     case 'prove':
@@ -137,12 +135,28 @@ async function explainCommitApproval({ id, subject }: MeshEvent, { tables }: Eve
   return 'The approval is recorded, but no agent is waiting for it. To allow a merge, submit an approving review.';
 }
 
-/** Whether a session of the subject got an order with this comment, or a later one that replaced it. */
-async function hasOrdered({ event, receivedAt }: DecidedComment, { tables }: EventHistoryParts): Promise<boolean> {
+async function explainOrder(order: SessionAction['order'], comment: DecidedComment, parts: EventHistoryParts) {
+  if (await hasOrdered(order, comment, parts)) return undefined;
+  const judged = await judgeCommentOrder(comment.event, order, parts);
+  if (judged.length === 0) return `No agent is working on this now, so there is nothing to ${order}.`;
+  const [refusal] = judged.flatMap((task) => task.refusal ?? []);
+  // Without a refusal, the task has changed since the comment was decided.
+  const reason = refusal ? `: ${refusal.problem}. ${refusal.fix}` : '. Post it again as a separate comment.';
+  return `\`/mindmesh ${order}\` was not run${reason}`;
+}
+
+/** Whether a session of the subject got the order with this comment, or a later one that replaced it. */
+async function hasOrdered(
+  order: SessionAction['order'],
+  { event, receivedAt }: DecidedComment,
+  { tables }: EventHistoryParts,
+): Promise<boolean> {
   for (const eventId of await loadDecidedEventIds(event.subject, tables)) {
-    const rows = await rangeRows(tables, 'session_orders', { prefix: tableKey(eventId, '') });
-    const orders = rows.flatMap(([, { newest, said }]) => [...(newest === undefined ? [] : [newest]), ...said]);
-    if (orders.some(({ at }) => at >= receivedAt)) return true;
+    for (const [, { newest, said }] of await rangeRows(tables, 'session_orders', { prefix: tableKey(eventId, '') })) {
+      if (order === 'steer' && said.some(({ at }) => at >= receivedAt)) return true;
+      if (order === 'steer' || newest === undefined) continue;
+      if (newest.order === order ? newest.at >= receivedAt : newest.at > receivedAt) return true;
+    }
   }
   return false;
 }

@@ -28,6 +28,7 @@ export type EquipmentFields = Pick<
   | 'models'
   | 'sandbox'
   | 'proofSandbox'
+  | 'requestsRuns'
   | 'servesCode'
   | 'alertIssues'
   | 'waives'
@@ -68,6 +69,7 @@ export async function inspectEquipment(
     models: mayRunGenerals ? listModelIds(config.model) : [],
     sandbox: hasSandbox && pushes,
     ...(hasSandbox && !pushes && { proofSandbox: true as const }),
+    ...(isGeneral && config.runs.some(({ from }) => from.length > 0) && { requestsRuns: true as const }),
     ...(servesCode.length > 0 && { servesCode }),
     ...(readsCode && describeAlertIssues(config)),
     ...(offersDeveloper && hasSandbox && pushes && waives.length > 0 && { waives }),

@@ -9,6 +9,7 @@ import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries
 import { loadAskedRecords } from '#roles/replica/queries/questions.ts';
 import { type EventHistory, findLastFailure, type Task } from '#roles/replica/tables/event-history.ts';
 import { getTaskUsage } from '#roles/replica/tables/usage.ts';
+import { findHold } from '../work/task-hold.ts';
 
 const NANO_USD = 1e9;
 
@@ -51,7 +52,7 @@ function describeChild({ general, cluster, question }: AskedRecord, task: Task |
   if (task === undefined) return { asked, question, state: 'asked' };
   const { result } = task.done ?? {};
   const outcome = result?.answer.summary ?? task.dead?.reason ?? findLastFailure(task)?.message;
-  const state = toDisplayState(task.state, result?.incomplete?.state);
+  const state = findHold(task) ?? toDisplayState(task.state, result?.incomplete?.state);
   return { asked, question, state, outcome };
 }
 

@@ -34,6 +34,7 @@ export interface ExplainFacts {
   /** Says which nodes a task waits for, if all that can do it are down, or which task it is queued behind. */
   readonly describeWait?: (task: Task) => string | undefined;
   readonly findOfflineHolder?: (task: Task) => TaskView['offline'];
+  readonly listActions?: (task: Task) => TaskView['actions'];
   readonly findInterim?: (task: Task) => TaskView['interim'];
   readonly isCancelled?: (task: Task) => boolean;
   /** Tasks that wait for a person. */
@@ -164,7 +165,8 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   const contextFull = facts.contextFull?.get(slot);
   const tree = facts.trees?.get(slot);
   const offline = facts.findOfflineHolder?.(task);
-  const hold = findHold(task, offline !== undefined);
+  const actions = facts.listActions?.(task);
+  const hold = findHold(task);
   return {
     slot,
     general,
@@ -173,6 +175,7 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
     priority,
     state,
     ...(hold && { hold }),
+    ...(actions?.length && { actions }),
     candidates: plan.candidates.map((candidate) => ({ ...candidate })),
     ...(accepted && { acceptedBy: accepted.by }),
     attempts: attempts.map(({ number, by, startedAt, failed }, index) => ({

@@ -98,12 +98,14 @@ export class LiveFeed {
     for (const { decoded } of entries) if (decoded.ok) this.#markChanged(LISTS_BY_RECORD_TYPE[decoded.record.type]);
   }
 
-  /** Tasks show whether their node is offline. Most changes of the roster are only changes of load. */
+  /** Tasks and sessions show whether their node is offline. Most changes of the roster are only changes of load. */
   #onRosterChange(): void {
     if (this.#unsubscribe === undefined) return;
     const before = this.#offlineNodes;
     this.#offlineNodes = this.#listOfflineNodes();
-    this.#markChanged(before === this.#offlineNodes ? ['peers', 'generals'] : ['peers', 'generals', 'tasks']);
+    this.#markChanged(
+      before === this.#offlineNodes ? ['peers', 'generals'] : ['peers', 'generals', 'tasks', 'sessions'],
+    );
   }
 
   #listOfflineNodes(): string {
@@ -159,7 +161,7 @@ const LISTS_BY_RECORD_TYPE: Readonly<Record<MeshRecord['type'], readonly LiveLis
   effect: ['effects'],
   session: ['sessions'],
   settled: ['tasks', 'approvals'],
-  'run-requested': ['runs'],
+  'run-requested': ['runs', 'tasks', 'sessions'],
   'run-admitted': ['runs'],
   'run-begun': ['runs'],
   'run-ended': ['runs'],

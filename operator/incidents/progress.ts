@@ -47,6 +47,7 @@ export function describeProgress(incident: Incident, worst: DiagnosedAlert, tabl
 
 function describeOpen(history: EventHistory): string {
   const task = history.tasks.find((each) => isInvestigation(each) && !isEnded(each));
+  if (task?.isOffline) return 'The investigation waits, because its node is offline. It continues automatically.';
   if (task?.state === 'running') return 'The investigation is in progress, and waits for the model’s answer.';
   const problem = task ? findLastFailure(task)?.message : listWaiting(history).find(isInvestigation)?.reason;
   if (problem !== undefined) return `The investigation waits, and continues automatically: ${problem}`;

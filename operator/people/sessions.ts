@@ -8,24 +8,23 @@ import type {
   SessionView,
 } from '#protocols/api/people.ts';
 import { MeshError } from '#protocols/errors.ts';
-import { type EventId, EventIdSchema } from '#protocols/ids.ts';
+import { type EventId, EventIdSchema, type TaskId } from '#protocols/ids.ts';
 import { timestamp } from '#protocols/time.ts';
+import { deriveRunId } from '#protocols/work/run.ts';
 import { buildOrderRecords } from '#roles/policy/session-order.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
-import type { Journal } from '#roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
-import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import { getSessionOrders, selectTasksForOrder } from '#roles/replica/queries/session-orders.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { judgeOrder, listSessionActions } from '#roles/replica/queries/session-actions.ts';
+import { getSessionOrders } from '#roles/replica/queries/session-orders.ts';
 import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
 import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { paginate } from '../paging.ts';
 import { buildTaskLines } from '../work/task-lines.ts';
 import { iterateOpenEventLines } from '../work/task-list.ts';
 
-export interface SessionsParts {
-  readonly journal: Journal;
-  readonly tables: Tables;
+export interface SessionsParts extends EventHistoryParts {
   readonly runtime: Pick<Runtime, 'wall'>;
   readonly findOfflineHolder?: Parameters<typeof buildTaskLines>[2];
   /** Finds an event by its id or a suffix of it. */
@@ -66,8 +65,11 @@ export class SessionService {
     }
     const { tables } = this.#parts;
     const conversation = getConversation(line.subject, tables);
+    const task = history.tasks.find((each) => each.slot === line.slot);
     return {
       ...line,
+      actions: task && listSessionActions(history, task, tables),
+      ...(this.#hasOpenRun(line) && { run: deriveRunId(line.eventId, line.slot) }),
       words: getSessionOrders(line, tables).said.map(({ at, by, text }) => ({ at, by, text })),
       ...(conversation && {
         conversation: {
@@ -79,17 +81,25 @@ export class SessionService {
     };
   }
 
-  /** Resolves once the order is on disk. @throws MeshError `not-found` */
+  /** Resolves once the order is on disk. @throws MeshError `not-found`, `command-refused` if it has no effect */
   async order({ id, slot, order, text, by = DEFAULT_OPERATOR }: SessionOrderRequest): Promise<SessionOrderResult> {
-    const { journal, runtime } = this.#parts;
+    const { journal, runtime, tables } = this.#parts;
     const history = await this.#find(id);
-    const tasks = selectTasksForOrder(history, order).filter((task) => slot === undefined || task.slot === slot);
-    if (tasks.length === 0) throw notFoundError(id, slot);
+    const judged = judgeOrder(history, order, tables).filter((task) => slot === undefined || task.slot === slot);
+    const tasks = judged.filter(({ refusal }) => refusal === undefined);
+    const refused = judged.flatMap(({ slot, refusal }) => (refusal ? { slot, ...refusal } : []));
+    if (tasks.length === 0) throw refused[0] ? new MeshError('command-refused', refused[0]) : notFoundError(id, slot);
+    const withRuns = tasks.filter((task) => this.#hasOpenRun(task)).map((task) => task.slot);
     const command = { order, by, at: timestamp(runtime), text };
     const { eventId } = history;
     const records = tasks.flatMap((task) => buildOrderRecords(task, command));
     await Promise.all(records.map((record) => journal.append(record)));
-    return { order, eventId, slots: tasks.map((task) => task.slot) };
+    const slots = tasks.map((task) => task.slot);
+    return { order, eventId, slots, ...(withRuns.length > 0 && { withRuns }), ...(refused.length > 0 && { refused }) };
+  }
+
+  #hasOpenRun({ eventId, slot }: TaskId): boolean {
+    return getRow(this.#parts.tables, 'openRuns', tableKey(eventId, slot)) !== undefined;
   }
 
   #toLines(history: EventHistory): SessionLine[] {

@@ -5,6 +5,7 @@ import type { Runtime } from '#roles/ports/runtime.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import type { Queries } from '../queries.ts';
 import { CodeQuotes, type CodeQuotesParts } from './code-quotes.ts';
+import { withOfflineHold, withOfflineState } from './offline-states.ts';
 import { loadOverview } from './overview.ts';
 import { isSearch, type SearchParts, searchEvents } from './search.ts';
 import { searchSubjects } from './subject-search.ts';
@@ -27,9 +28,16 @@ export function createResultsApi(options: { readonly keepMs: number }, given: Re
     findOfflineHolder: queries.findOfflineHolder,
   };
   return {
-    events: (query) => (isSearch(query) ? searchEvents(query, parts) : queries.events(query)),
-    subjects: (query) => searchSubjects(query, parts),
-    subject: (query) => loadSubjectView(query, parts),
+    events: async (query) => {
+      if (!isSearch(query)) return queries.events(query);
+      const page = await searchEvents(query, parts);
+      return { ...page, items: await Array.fromAsync(page.items, (line) => withOfflineHold(line, parts)) };
+    },
+    subjects: async (query) => {
+      const page = await searchSubjects(query, parts);
+      return { ...page, items: await Array.fromAsync(page.items, (line) => withOfflineState(line, parts)) };
+    },
+    subject: async (query) => withOfflineState(await loadSubjectView(query, parts), parts),
     overview: (query) => loadOverview({ ...query, now: timestamp(runtime), keepMs: options.keepMs }, parts),
   };
 }

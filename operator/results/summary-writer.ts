@@ -40,7 +40,8 @@ export interface SummaryUpdate {
 
 /** Computes the summary of an event from the logs, as it is stored: without undefined properties. */
 export async function computeSummary(row: Row<'events'>, parts: SummarySourceParts): Promise<EventSummary> {
-  const history = await loadEventHistory(row.eventId, parts);
+  // Without `isOffline`: no record would make the summary stale when the node returns.
+  const history = await loadEventHistory(row.eventId, { journal: parts.journal, tables: parts.tables });
   const summary = summarizeEvent(row, history, await loadFindings(history, parts.loadRemarks), parts.redact);
   return JSON.parse(JSON.stringify({ ...summary, cost: await loadEventCost(history, parts.tables) }));
 }

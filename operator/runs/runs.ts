@@ -4,7 +4,8 @@ import type { RunLine, RunOutputQuery, RunRequestResult, RunsQuery } from '#prot
 import { MeshError } from '#protocols/errors.ts';
 import { abbreviatesId } from '#protocols/ids.ts';
 import { timestamp } from '#protocols/time.ts';
-import { deriveRunId, type RunPhase, type RunTask } from '#protocols/work/run.ts';
+import { deriveRunId, type RunTask } from '#protocols/work/run.ts';
+import { isFinalPhase } from '#protocols/work/run-phase.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Blobs } from '#roles/ports/store/blobs.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
@@ -50,7 +51,7 @@ export class RunService {
   async list({ all = false, run, ...query }: RunsQuery): Promise<Page<RunLine>> {
     const keyed = (await this.#loadRows()).flatMap((row) => {
       const line = toRunLine(row, this.#parts.tables);
-      if (line === undefined || (!all && FINAL_PHASES.includes(line.phase))) return [];
+      if (line === undefined || (!all && isFinalPhase(line.phase))) return [];
       if (run !== undefined && !abbreviatesId(line.run, run)) return [];
       // Not by the time of its phase, which would move a run between pages while they are read.
       return [[tableKey(newestFirst(row.requested?.at ?? 0), line.run), row] as const];
@@ -108,5 +109,3 @@ function tailLines(text: Uint8Array): Uint8Array {
   return text.length <= TAIL_BYTES ? text : text.subarray(text.indexOf(LINE_FEED, text.length - TAIL_BYTES) + 1);
 }
 const LINE_FEED = 10;
-
-const FINAL_PHASES: readonly RunPhase[] = ['Succeeded', 'Failed', 'Cancelled'];

@@ -3,14 +3,14 @@ import { presenceIntervalMs } from '#protocols/presence.ts';
 import { decodeEpochTime } from '#protocols/records/next-epoch.ts';
 import { LEASE_MS } from '#protocols/work/dispatch.ts';
 import { findLeaseEnd, type OfflineNodeParts } from '#roles/replica/queries/nodes/offline-nodes.ts';
-import { findLastNode, type Task } from '#roles/replica/tables/event-history.ts';
+import { findActiveNode, type Task } from '#roles/replica/tables/event-history.ts';
 
 /** Returns the node that has accepted or runs a task if it is offline, and when its lease ends at the latest (W3). */
 export function findOfflineHolder(
   task: Task,
   parts: OfflineNodeParts,
 ): { readonly peer: PeerId; readonly leaseEndsAt: number } | undefined {
-  const peer = task.state === 'accepted' || task.state === 'running' ? findLastNode(task) : undefined;
+  const peer = findActiveNode(task);
   const leaseEndsAt = peer && findLeaseEnd(peer, parts);
   if (peer === undefined || leaseEndsAt === undefined) return undefined;
   return { peer, leaseEndsAt: Math.max(leaseEndsAt, ...listFirstLeaseEnds(parts)) };

@@ -3,8 +3,8 @@ import { usesAttempt } from '#roles/policy/failure.ts';
 import { findLastFailure, type Task } from '#roles/replica/tables/event-history.ts';
 
 /** Returns why a task makes no progress, if its recorded state would mislead. */
-export function findHold(task: Task, isNodeOffline = false): Hold | undefined {
+export function findHold(task: Task): Hold | undefined {
   if (task.isPaused) return 'paused';
   const failure = task.state === 'failed' ? findLastFailure(task) : undefined;
-  return isNodeOffline || (failure !== undefined && !usesAttempt(failure)) ? 'waiting' : undefined;
+  return task.isOffline || (failure !== undefined && !usesAttempt(failure)) ? 'waiting' : undefined;
 }

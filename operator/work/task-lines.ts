@@ -28,7 +28,7 @@ export function buildTaskLines(
     const wait = describeWait?.(task, event) ?? (startsAt === undefined ? undefined : describePostponement(startsAt));
     const line = toTaskLine(task, eventFields, distribution.at, wait ?? describeQueue?.(task, event.subject));
     const offline = findOfflineHolder?.(task);
-    const hold = findHold(task, offline !== undefined);
+    const hold = findHold(task);
     return {
       ...line,
       ...(hold && { hold }),

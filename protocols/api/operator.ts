@@ -16,6 +16,7 @@ import { AssumedContextSchema, ContextFullSchema } from '../work/context-window.
 import { HoldSchema } from '../work/hold.ts';
 import { OfflineHolderSchema } from '../work/offline-holder.ts';
 import { IncompleteSchema, ResultSchema } from '../work/result.ts';
+import { SessionActionSchema } from '../work/session-action.ts';
 import { WithheldSchema } from '../work/triggers.ts';
 import { JudgementSchema } from '../work/verdicts.ts';
 import { AskedTreeSchema } from './ask.ts';
@@ -443,6 +444,8 @@ const TaskViewSchema = z.object({
   ...routingFields,
   state: z.string(),
   hold: HoldSchema.optional(),
+  /** Which orders of `orderSession` work now, and why the others do not. Absent when the task has ended. */
+  actions: z.array(SessionActionSchema).optional(),
   /** What a node must have for it, the most important first. */
   needs: z.array(NeedSchema).optional(),
   candidates: z.array(CandidateSchema),

@@ -3,6 +3,8 @@ import { KindSchema } from '../events/event.ts';
 import { EventIdSchema, IdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ConversationStateSchema, SESSION_ORDERS } from '../records/agent-records.ts';
 import { LessonSchema } from '../records/lesson-record.ts';
+import { RunIdSchema } from '../work/run.ts';
+import { OrderRefusalSchema, SessionActionSchema } from '../work/session-action.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 
@@ -46,6 +48,10 @@ const SessionLineSchema = z.object({
 export type SessionLine = z.infer<typeof SessionLineSchema>;
 
 const SessionViewSchema = SessionLineSchema.extend({
+  /** Which orders work now, and why the others do not. */
+  actions: z.array(SessionActionSchema).optional(),
+  /** The run of the coding agent that works for it now. */
+  run: RunIdSchema.optional(),
   /** Messages to the agent, oldest first. */
   words: z.array(z.object({ at: z.int(), by: z.string(), text: z.string() })),
   /** Conversation of the issue that the session is about. */
@@ -55,7 +61,7 @@ export type SessionView = z.infer<typeof SessionViewSchema>;
 
 const MAX_STEER_CHARS = 4_000;
 
-/** Selects a session like `SessionQuerySchema`. Without a slot: every active session of the event. */
+/** Selects a session like `SessionQuerySchema`. Without a slot: every session of the event on which it has an effect. */
 const SessionOrderRequestSchema = z
   .strictObject({
     ...SessionQuerySchema.shape,
@@ -75,6 +81,10 @@ const SessionOrderResultSchema = z.object({
   order: z.enum(SESSION_ORDERS),
   eventId: EventIdSchema,
   slots: z.array(SlotIdSchema),
+  /** Those of `slots` for which a coding agent works. Absent if there are none. */
+  withRuns: z.array(SlotIdSchema).optional(),
+  /** Other sessions of the event, on which the order would have no effect. Absent if there are none. */
+  refused: z.array(OrderRefusalSchema.extend({ slot: SlotIdSchema })).optional(),
 });
 export type SessionOrderResult = z.infer<typeof SessionOrderResultSchema>;
 
@@ -173,7 +183,7 @@ export const PEOPLE_ENDPOINTS = {
     request: SessionQuerySchema,
     response: SessionViewSchema,
   },
-  /** Resolves once the order is recorded. @throws MeshError `not-found` */
+  /** Resolves once the order is recorded. @throws MeshError `not-found`, `command-refused` */
   orderSession: {
     method: 'POST',
     path: '/v1/sessions/order',

@@ -13,6 +13,7 @@ import { needTool } from './need.ts';
 
 const WAIT_MS = 60_000;
 const SLOW = { timeout: 5 * WAIT_MS };
+const ASKED = 'general-purpose-general';
 const TYPED = 'Mind the rounding.\nAnd the tax.';
 
 for (const tool of ['git', 'bwrap', 'chromium'] as const) needTool(tool);
@@ -28,7 +29,9 @@ const story = await StoryMesh.start({
   overrides: { routing: { waitingDeadline: '1s' }, http: { auth: { openLoopbackReads: false } } },
 });
 const browser = await openBrowser();
+const ending = Promise.withResolvers<{ content: string }>();
 after(async () => {
+  ending.resolve({ content: '' });
   await browser.close();
   await story.stop();
   await rm(agents, { recursive: true, force: true });
@@ -37,6 +40,8 @@ story.model.prependFixture({
   match: { systemMessage: 'You are a product owner analysing an issue' },
   response: { content: JSON.stringify({ needs_clarification: false, questions: [], refined_description: 'Clear.' }) },
 });
+
+story.model.prependFixture({ match: { userMessage: /Take your time/ }, response: () => ending.promise });
 
 const client = () => story.mesh.client('orchestrator');
 const url = `http://127.0.0.1:${story.mesh.node('orchestrator').dashboardPort}`;
@@ -97,8 +102,23 @@ let agent = await startAgent();
 
 async function showAgent(on: 'event' | 'run' | 'session', order?: 'pause' | 'resume'): Promise<void> {
   if (!(await client().sessions({})).some(({ eventId }) => eventId === agent.id)) agent = await startAgent();
-  if (order) await client().orderSession({ id: agent.id, order });
+  const { state } = await client().session({ id: agent.id });
+  if (order === (state === 'paused' ? 'resume' : 'pause')) await client().orderSession({ id: agent.id, order });
   await visit(agent[on]);
+}
+
+/** Asks a question that the model never answers. Returns the pages that show its session. */
+async function startQuestion() {
+  for (const { eventId } of await client().sessions({ general: ASKED })) {
+    await client().orderSession({ id: eventId, order: 'cancel' });
+  }
+  const { eventId: id } = await client().ask({ question: `Take your time with ${++serial}.`, general: ASKED });
+  await waitFor('the session', async () => (await client().session({ id })).state === 'running');
+  return { id, event: `events/${id}`, session: `sessions/${encodeURIComponent(`${id} ${ASKED}`)}` };
+}
+
+async function showQuestion(on: 'event' | 'session'): Promise<void> {
+  await visit((await startQuestion())[on]);
 }
 
 async function showGeneral(status: 'active' | 'inactive'): Promise<void> {
@@ -144,15 +164,15 @@ const general = page.getByRole('row', { name: 'metrics-general' });
 /** Actions on automations, incidents, lessons and reviews are clicked twice in the tests that have such data. */
 // biome-ignore format: one row for each action
 const ACTIONS: readonly Action[] = [
-  { label: 'Steer', show: () => showAgent('session'), sends: ORDER, says: 'reads the message', hasDialog: true },
-  { label: 'Resume', show: () => showAgent('session', 'pause'), sends: ORDER, says: 'resumes' },
-  { label: 'Steer', show: () => showAgent('event'), sends: ORDER, says: 'reads the message', hasDialog: true },
-  { label: 'Pause', show: () => showAgent('event', 'resume'), sends: ORDER, says: 'pauses' },
-  { label: 'Resume', show: () => showAgent('event', 'pause'), sends: ORDER, says: 'resumes' },
-  { label: 'Suspend', show: () => showAgent('run', 'resume'), sends: ORDER, says: 'Run suspended' },
-  { label: 'Resume', show: () => showAgent('run', 'pause'), sends: ORDER, says: 'Run resumed' },
-  { label: 'Cancel', show: () => showAgent('run'), sends: ORDER, says: 'Run cancelled', hasDialog: true },
-  { label: 'Cancel', show: () => showAgent('event'), sends: ORDER, says: 'is cancelled', hasDialog: true },
+  { label: 'Steer', show: () => showQuestion('session'), sends: ORDER, says: 'will read the message', hasDialog: true },
+  { label: 'Steer', show: () => showQuestion('event'), sends: ORDER, says: 'will read the message', hasDialog: true },
+  { label: 'Pause', show: () => showQuestion('event'), sends: ORDER, says: 'will pause' },
+  { label: 'Resume', show: () => showAgent('session', 'pause'), sends: ORDER, says: 'resumed' },
+  { label: 'Resume', show: () => showAgent('event', 'pause'), sends: ORDER, says: 'resumed' },
+  { label: 'Suspend', show: () => showAgent('run', 'resume'), sends: ORDER, says: 'will be suspended' },
+  { label: 'Resume', show: () => showAgent('run', 'pause'), sends: ORDER, says: 'resumed' },
+  { label: 'Cancel', show: () => showAgent('run'), sends: ORDER, says: 'cancelled permanently', hasDialog: true },
+  { label: 'Cancel', show: () => showAgent('event'), sends: ORDER, says: 'cancelled permanently', hasDialog: true },
   { label: 'Replay', show: () => visit(agent.event), sends: '/v1/replay', says: 'Replayed', hasDialog: true },
   { label: 'Schedule', show: fillSchedule, sends: '/v1/schedule', says: /scheduled/i },
   { label: 'Ask', show: fillQuestion, sends: '/v1/ask', says: 'Asked' },
@@ -218,11 +238,11 @@ async function checkKept(problem: string | RegExp): Promise<void> {
 }
 
 test('host / dashboard / actions / a message outlasts its task, and the page shows the end', SLOW, async () => {
-  agent = await startAgent();
-  await visit(agent.session);
+  const { id, session } = await startQuestion();
+  await visit(session);
   await view.press('Steer');
   await dialog.getByRole('textbox').fill(TYPED);
-  await client().orderSession({ id: agent.id, order: 'cancel' });
+  await client().orderSession({ id, order: 'cancel' });
   await page.locator('h1').getByText('cancelled').waitFor();
   await view.confirm('Steer');
   await checkKept('mindmesh sessions ls');

@@ -151,9 +151,8 @@ describe('the dashboard', () => {
     await view.show('Work');
     await view.page.getByRole('link', { name: 'Agent sessions' }).click();
     await view.page.getByRole('link', { name: 'developer-general' }).click();
-    await view.press('Steer');
-    await view.confirm('Steer', 'Mind the rounding.');
-    await view.page.getByText('Mind the rounding.').waitFor();
+    await view.page.getByText('It cannot be steered: a coding agent does this task').waitFor();
+    assert.equal(await view.page.getByRole('button', { name: 'Steer' }).count(), 0);
     await view.checkLooks('session');
 
     await view.show('Work');
@@ -289,8 +288,8 @@ describe('the dashboard', () => {
     await view.page.waitForURL(/events\/run/);
     const task = view.card('developer-general');
     await task.getByRole('link', { name: 'mm-' }).waitFor();
-    await view.press('Pause', task);
-    await view.said('pauses after its current step');
+    await view.press('Suspend', task);
+    await view.said('will be suspended now');
     await view.press('Cancel', task);
     await view.confirm('Cancel');
     await task.getByText('Stopped: cancelled by').waitFor();

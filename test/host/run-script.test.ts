@@ -305,10 +305,7 @@ describe('what a run does around its agent', { timeout }, () => {
     await job.stop();
     const { code, output } = await job.ended;
     assert.equal(code, 1);
-    assert.match(
-      output,
-      /failed: the run was stopped before the agent had finished\. The partial work is on the branch feature/,
-    );
+    assert.match(output, /^run: stopped: the agent had not finished\. The partial work is on the branch feature/m);
     assert.equal(read('show', `${BRANCH}:work.txt`), 'half');
   });
 

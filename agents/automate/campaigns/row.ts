@@ -71,6 +71,7 @@ function describeUnanswered(history: EventHistory, isOld: boolean, { tables }: E
   if (isOld && getRow(tables, 'open', eventId) === undefined) return { state: 'expired' };
   if (task === undefined) return { state: 'queued', detail: distribution?.waiting[0]?.reason };
   if (orders?.state === 'paused') return { state: 'queued', detail: `paused by ${orders.by}` };
+  if (task.isOffline) return { state: 'queued', detail: 'its node is offline' };
   if (task.state === 'running') return { state: 'running' };
   const failure = findLastFailure(task);
   return { state: 'queued', detail: failure && `will be retried: ${failure.message}` };

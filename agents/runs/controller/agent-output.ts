@@ -62,9 +62,10 @@ export class AgentOutput {
   }
 }
 
-/** Returns what a job's script printed when it failed: the reason, with what to do about it. */
+/** Returns what a job's script printed when it failed or was stopped: the reason, with what to do about it. */
 export function findFailureReason(output: string): string | undefined {
-  return [...output.matchAll(/^run: failed: (.+)$/gm)].at(-1)?.[1];
+  const [, how, reason] = [...output.matchAll(/^run: (failed|stopped): (.+)$/gm)].at(-1) ?? [];
+  return how === 'stopped' ? `the run was stopped, and ${reason}` : reason;
 }
 
 function readLine(line: string): ProgressUpdate {

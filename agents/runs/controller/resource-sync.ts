@@ -1,7 +1,8 @@
 import { errorMessage, hasCode } from '#protocols/errors.ts';
 import type { EventId } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
-import { deriveRunId, type RunPhase } from '#protocols/work/run.ts';
+import { deriveRunId } from '#protocols/work/run.ts';
+import { isFinalPhase } from '#protocols/work/run-phase.ts';
 import type { Jobs } from '#roles/ports/runs/jobs.ts';
 import type { ObservedRunResource, RunResources } from '#roles/ports/runs/run-resources.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -27,8 +28,6 @@ export interface RunResourceSyncParts {
   /** @throws MeshError `not-found` if nothing is left to cancel */
   cancel(eventId: EventId): Promise<void>;
 }
-
-const FINAL_PHASES: readonly RunPhase[] = ['Succeeded', 'Failed', 'Cancelled'];
 
 /**
  * Keeps a cluster's run objects and the log in sync. Objects that people create become events like any other, objects
@@ -95,7 +94,7 @@ export class RunResourceSync {
     if (row) return this.#updateStatus(row, snapshot);
     const isUnknown = getRow(tables, 'ids', note.eventId) === undefined;
     // The event is forgotten after a while (node.retention). The result of its run does not change after that.
-    if (isUnknown && note.phase !== undefined && FINAL_PHASES.includes(note.phase) && !note.isBeingDeleted) return;
+    if (isUnknown && note.phase !== undefined && isFinalPhase(note.phase) && !note.isBeingDeleted) return;
     const isNew = note.phase === undefined && isUnknown;
     if (isNew && !note.isBeingDeleted) {
       // From now on a deleted object stays until its run is cancelled.

@@ -87,6 +87,7 @@ export class RunLogs {
       if (job !== undefined && job !== streamed) {
         streamed = job;
         yield* this.#streamLines(job, { follow, signal });
+        if (follow) yield* this.#explainMissingJob(this.#requireRow(run));
       } else if (follow) {
         await Promise.race([changed, aborted]);
       }

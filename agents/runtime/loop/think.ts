@@ -35,7 +35,8 @@ export interface StopReason extends FallbackReason {
 
 /**
  * - act: the last message of the transcript has tool calls
- * - think: the server rejected the prompt as too long. Without messages, the transcript starts a new conversation.
+ * - think: an operator's message followed the answer, or the server rejected the prompt as too long. Without messages,
+ *   the transcript starts a new conversation.
  * - answer: the last message of the transcript is the answer
  */
 type Outcome<T, S> =
@@ -103,7 +104,14 @@ export async function think<T, S extends Transcript, P extends Prompt>(
   const transcript =
     canCallTools || tools.length === 0 ? fitted : appendMessages(fitted, { role: 'user', text: TOOLS_ENDED });
   const request = { agent: { ...agent, budget }, prompt, tools, canCallTools, room };
-  return { ...common, ...(await askModel(transcript, request, step, model)) };
+  const outcome = await askModel(transcript, request, step, model);
+  if (outcome.next !== 'answer') return { ...common, ...outcome };
+  // A message that arrived during the final turn would never be read.
+  const steered = withOperatorMessages(outcome.transcript, task);
+  const needsTurn =
+    steered !== outcome.transcript &&
+    checkBudget(steered, [...prompt.messages, ...steered.messages], budget, parts.runtime.wall()).action !== 'stop';
+  return needsTurn ? { ...common, next: 'think', transcript: steered } : { ...common, ...outcome };
 }
 
 export async function measureContext(

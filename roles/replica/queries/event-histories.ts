@@ -1,7 +1,7 @@
-import type { EventId, Position } from '#protocols/ids.ts';
+import type { EventId, PeerId, Position } from '#protocols/ids.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
-import type { EventHistory, Fact } from '../tables/event-history.ts';
+import { type EventHistory, type Fact, findActiveNode, type Task } from '../tables/event-history.ts';
 import { listRecordPositions, type RecordFilter } from '../tables/record-positions.ts';
 import { foldEventHistory } from './fold-history.ts';
 import { withCommand } from './sent-command.ts';
@@ -10,6 +10,8 @@ import { withPauses } from './session-orders.ts';
 export interface EventHistoryParts {
   readonly journal: Journal;
   readonly tables: Tables;
+  /** See `withOfflineNodes`. Absent: no task says that its node is offline. */
+  readonly isOffline?: (peer: PeerId) => boolean;
 }
 
 /** Returns everything this node's logs say about one event. The history of an unknown event has no `event`. */
@@ -19,7 +21,16 @@ export async function loadEventHistory(
   within: RecordFilter = {},
 ): Promise<EventHistory> {
   const history = foldEventHistory(eventId, await loadFacts(eventId, parts, within));
-  return withCommand(withPauses(history, parts.tables), parts.tables);
+  return withCommand(withPauses(withOfflineTasks(history, parts), parts.tables), parts.tables);
+}
+
+function withOfflineTasks(history: EventHistory, { isOffline }: EventHistoryParts): EventHistory {
+  if (isOffline === undefined) return history;
+  const mark = (task: Task): Task => {
+    const peer = findActiveNode(task);
+    return peer !== undefined && isOffline(peer) ? { ...task, isOffline: true } : task;
+  };
+  return { ...history, tasks: history.tasks.map(mark) };
 }
 
 /** Returns the records behind a history, for callers that keep adding to them. */

@@ -64,6 +64,8 @@ export interface Task {
   readonly state: RecordedTaskState;
   /** Open, and paused by a person. Orders are no facts of the event, so only `withPauses` sets it. */
   readonly isPaused?: true;
+  /** Its node is offline. That is in no record either, so only `loadEventHistory` sets it. */
+  readonly isOffline?: true;
   /** The last acceptance that was not handed back. */
   readonly accepted?: { readonly by: PeerId; readonly at: number };
   /** Nodes that accepted the task and shut down before starting it (W8), once for each time. */
@@ -170,6 +172,11 @@ export function isEnded(task: Task): boolean {
 /** Returns the node that has the task, or had it last. */
 export function findLastNode({ state, done, attempts, accepted }: Task): PeerId | undefined {
   return state === 'accepted' ? accepted?.by : (done?.by ?? attempts.at(-1)?.by ?? accepted?.by);
+}
+
+/** Returns the node that has accepted a task or runs it. */
+export function findActiveNode(task: Task): PeerId | undefined {
+  return task.state === 'accepted' || task.state === 'running' ? findLastNode(task) : undefined;
 }
 
 /** Returns the latest failure. Failures from before an operator's retry do not count. */

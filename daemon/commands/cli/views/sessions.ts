@@ -1,5 +1,6 @@
 import { plural } from '#lib/plural.ts';
 import type { SessionLine, SessionOrderResult, SessionView } from '#protocols/api/people.ts';
+import { describeOrderEffect } from '#protocols/display/order-text.ts';
 import { optionalRow, renderFacts } from '../output/facts.ts';
 import { formatAge, formatTimestamp, shortPeer } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
@@ -31,7 +32,9 @@ export const sessionsRendering: Rendering<readonly SessionLine[]> = {
 export const sessionRendering: Rendering<SessionView> = {
   names: (view) => [formatName(view)],
   table: (view, display) => {
-    const { conversation, words } = view;
+    const { conversation, words, actions = [] } = view;
+    const working = actions.flatMap(({ order, refusal }) => (refusal ? [] : order));
+    const noMessages = actions.find(({ order }) => order === 'steer')?.refusal;
     const rows: [string, string][] = [
       ['event', view.eventId],
       ['slot', view.slot],
@@ -44,34 +47,26 @@ export const sessionRendering: Rendering<SessionView> = {
       ['executions', String(view.attempts)],
       ['node', formatNode(view)],
       ...optionalRow('issue', conversation && `${conversation.status}, text ${conversation.textHash.slice(0, 12)}`),
+      ...optionalRow('run', view.run),
+      ...optionalRow('actions', working.join(', ') || undefined),
+      ...optionalRow('no steering', noMessages && sanitize(`${noMessages.problem}. ${noMessages.fix}`)),
     ];
     const messages = words.map(({ at, by, text }) => `${formatTimestamp(at)} ${sanitize(by)}: ${sanitize(text)}\n`);
     return `${display.paint.bold(sanitize(view.subject))}\n${renderFacts(rows, display)}${messages.join('')}`;
   },
 };
 
-const ORDER_EFFECTS: Readonly<Record<SessionOrderResult['order'], string>> = {
-  pause: 'will pause after its current step',
-  resume: 'resumed',
-  cancel: 'cancelled permanently',
-  steer: 'will read the message in its next turn',
+/** An order, the sessions that received it, and those on which it would have had no effect. */
+export const orderedRendering: Rendering<SessionOrderResult> = {
+  names: ({ eventId, slots }) => slots.map((slot) => `${eventId} ${slot}`),
+  table: ({ order, eventId, slots, withRuns = [], refused = [] }) =>
+    [
+      ...slots.map((slot) => [slot, describeOrderEffect(order, withRuns.includes(slot))]),
+      ...refused.map(({ slot, problem }) => [slot, `skipped, because ${sanitize(problem)}`]),
+    ]
+      .map(([slot, outcome]) => `${slot} of ${sanitize(eventId)}: ${outcome}\n`)
+      .join(''),
 };
-
-/** An order, and the sessions that received it. */
-export const orderedRendering = createOrderRendering(ORDER_EFFECTS);
-
-export const runOrderedRendering = createOrderRendering({
-  ...ORDER_EFFECTS,
-  pause: 'will be suspended now, which aborts the current step of its agent',
-});
-
-function createOrderRendering(effects: typeof ORDER_EFFECTS): Rendering<SessionOrderResult> {
-  return {
-    names: ({ eventId, slots }) => slots.map((slot) => `${eventId} ${slot}`),
-    table: ({ order, eventId, slots }) =>
-      slots.map((slot) => `${slot} of ${sanitize(eventId)}: ${effects[order]}\n`).join(''),
-  };
-}
 
 function formatName({ eventId, slot }: SessionLine): string {
   return `${eventId} ${slot}`;

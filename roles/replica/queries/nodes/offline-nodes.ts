@@ -43,10 +43,11 @@ function isLenderDisconnected(peer: PeerId, general: string, { roster }: Offline
   return member?.live === true && !member.presence.partners?.some((org) => general.endsWith(borrowedName('', org)));
 }
 
-/** Adds what the state of a review needs to report offline nodes, services and partners. */
+/** Adds what the states of tasks and reviews need to report offline nodes, services and partners. */
 export function withOfflineNodes<Parts extends OfflineNodeParts>(parts: Parts) {
   return {
     ...parts,
+    isOffline: (peer: PeerId) => findLeaseEnd(peer, parts) !== undefined,
     isLongOffline: (peer: PeerId) => isLongOffline(peer, parts),
     isServiceDown: (peer: PeerId, general: string) => isServiceDown(peer, general, parts),
     isLenderDisconnected: (peer: PeerId, general: string) => isLenderDisconnected(peer, general, parts),

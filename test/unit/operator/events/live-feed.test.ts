@@ -107,8 +107,8 @@ test('operator / live / tasks change when a node goes offline or returns, but no
   for (const live of [true, false, false, true]) await setMembers(memberOf('worker', {}, { live }));
   assert.deepEqual(wordsOf(heard), [
     'peers generals',
-    'peers generals tasks',
+    'peers generals tasks sessions',
     'peers generals',
-    'peers generals tasks',
+    'peers generals tasks sessions',
   ]);
 });

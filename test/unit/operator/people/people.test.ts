@@ -1,17 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { PLAIN } from '../../../../daemon/commands/cli/output/paint.ts';
+import { orderedRendering } from '../../../../daemon/commands/cli/views/sessions.ts';
 import { Approvals } from '../../../../operator/people/approvals.ts';
 import { Conversations } from '../../../../operator/people/conversations.ts';
 import { SessionService } from '../../../../operator/people/sessions.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
+import { borrowedName } from '../../../../protocols/orgs/lent-work.ts';
+import type { NodeCard } from '../../../../protocols/presence.ts';
 import type { NewRecord } from '../../../../protocols/records/record.ts';
 import type { Journal } from '../../../../roles/ports/store/journal.ts';
 import type { Tables } from '../../../../roles/ports/store/tables.ts';
 import { approvalAskedRecord, approvalRecord, conversationRecord } from '../../../fakes/agent-records.ts';
+import { cardOf } from '../../../fakes/cards.ts';
 import { ADDRESSES } from '../../../fakes/platform.ts';
 import {
   AT,
   acceptedRecord,
+  cardRecord,
   distributionRecord,
   eventId,
   eventRecord,
@@ -31,8 +38,12 @@ async function nodeWith(...records: readonly NewRecord[]): Promise<ReplicaNode> 
   return node;
 }
 
+const withModel = (card?: Partial<NodeCard>) =>
+  cardRecord('a', { at: AT + 1, card: { ...cardOf('a'), models: ['openai/gpt'], ...card } });
+
 /** An event whose one slot this very node has accepted and begun. */
 const atWork = (node: ReplicaNode) => [
+  withModel(),
   eventRecord(1),
   distributionRecord(1, [node.peer]),
   acceptedRecord(1),
@@ -42,9 +53,12 @@ const atWork = (node: ReplicaNode) => [
 async function desk(...records: readonly NewRecord[]) {
   const node = await nodeWith();
   for (const record of [...atWork(node), ...records]) await node.replica.append(record);
-  const { replica: journal, disk: tables, runtime } = node;
+  return { node, sessions: createSessions(node) };
+}
+
+function createSessions({ replica: journal, disk: tables, runtime }: ReplicaNode): SessionService {
   const findEvent = async (id: string) => (eventId(1).endsWith(id) ? eventId(1) : undefined);
-  return { node, sessions: new SessionService({ journal, tables, runtime, findEvent }) };
+  return new SessionService({ journal, tables, runtime, findEvent });
 }
 
 test('operator / sessions / what a general has in hand is listed with its checkpoint', async () => {
@@ -76,6 +90,68 @@ test('operator / sessions / what is cancelled is given up at once and listed now
   assert.deepEqual((await sessions.list({ limit: 10 })).items, []);
   const again = sessions.order({ id: 'event-1', order: 'resume' });
   await assert.rejects(again, (error) => hasCode(error, 'not-found'), 'it has ended');
+});
+
+const DEAF: readonly {
+  readonly problem: RegExp;
+  readonly general?: string;
+  readonly card?: Partial<NodeCard>;
+  readonly step?: string;
+}[] = [
+  { problem: /the partner globex does this task/, general: borrowedName('security-general', 'globex') },
+  {
+    problem: /a service does this task/,
+    card: { generals: [{ name: SLOT, capacity: 1, concurrency: 1, specialisations: [], endpoint: 'linter' }] },
+  },
+  { problem: /fixed rules do this task/, card: { models: [] } },
+  { problem: /has already given its final answer/, step: 'publish' },
+  { problem: /may still go to a coding agent/, general: 'developer-general', card: { requestsRuns: true } },
+];
+
+async function deskOf({ general = SLOT, card, step }: Omit<(typeof DEAF)[number], 'problem'>) {
+  const node = await nodeWith(eventRecord(1));
+  const slot = buildSlotId(general);
+  const { slots, ...decision } = distributionRecord(1, [node.peer]);
+  for (const record of [
+    withModel(card),
+    { ...decision, slots: slots.map((plan) => ({ ...plan, slot, general })) },
+    acceptedRecord(1, { slot }),
+    ...(step === undefined ? [] : [sessionRecord(1, { slot, step })]),
+  ])
+    await node.replica.append(record);
+  return createSessions(node);
+}
+
+for (const { problem, ...task } of DEAF) {
+  test(`operator / sessions / a message is refused, and not stored: ${problem.source}`, async () => {
+    const sessions = await deskOf(task);
+    await assert.rejects(sessions.order({ id: 'event-1', order: 'steer', text: 'Hurry.' }), problem);
+    const { words, actions = [] } = await sessions.show({ id: 'event-1' });
+    const working = actions.filter(({ refusal }) => refusal === undefined).map(({ order }) => order);
+    assert.deepEqual([words, working], [[], ['pause', 'cancel']]);
+  });
+}
+
+test('operator / sessions / a developer that does the work itself takes messages', async () => {
+  for (const task of [{}, { card: { requestsRuns: true }, step: 'plan' }] as const) {
+    const sessions = await deskOf({ general: 'developer-general', ...task });
+    await sessions.order({ id: 'event-1', order: 'steer', text: 'Hurry.' });
+    assert.equal((await sessions.show({ id: 'event-1' })).said, 1);
+  }
+});
+
+test('operator / sessions / an order to an event names the sessions on which it has no effect', async () => {
+  const { node, sessions } = await desk();
+  const other = buildSlotId('triage-general');
+  const { slots, ...decision } = distributionRecord(1, [node.peer], { revision: 1 });
+  await node.replica.append({ ...decision, slots: [...slots, { slot: other, general: other, candidates: [] }] });
+  await sessions.order({ id: 'event-1', slot: SLOT, order: 'pause' });
+  const result = await sessions.order({ id: 'event-1', order: 'resume' });
+  const printed = orderedRendering.table(result, { paint: PLAIN, width: 80, wide: false, now: AT });
+  assert.match(
+    printed,
+    /^security-general of .*: resumed\ntriage-general of .*: skipped, because the task is not paused/,
+  );
 });
 
 test('operator / sessions / what is not there is not found', async () => {

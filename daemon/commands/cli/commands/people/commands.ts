@@ -81,6 +81,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
   {
     name: 'sessions steer',
     summary: "Send a message for the agent's next turn",
+    about: 'Only a general’s own model reads messages. `sessions show` lists the actions that work for a session.',
     operands: [SESSION, { name: 'text', help: 'message to send', required: true }],
     options: [
       { name: 'slot', type: 'text', value: 'SLOT', help: 'send only to this task of the event, e.g. security-general' },

@@ -243,6 +243,6 @@ export const RUNS_COMMANDS: CommandTable = [
 function createOrderLoader(order: 'pause' | 'resume' | 'cancel'): Command['load'] {
   return createViewLoader(
     async (client, args, terminal) => (await import('./order.ts')).orderRun(client, order, args, terminal),
-    async () => (await import('../../views/sessions.ts')).runOrderedRendering,
+    async () => (await import('../../views/sessions.ts')).orderedRendering,
   );
 }

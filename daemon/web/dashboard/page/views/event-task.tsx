@@ -6,8 +6,7 @@ import { describeTeamwork } from '#protocols/display/specialist-text.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause, formatUnreadFiles, toTaskDisplayState } from '#protocols/work/incomplete.ts';
 import type { Finding, Result } from '#protocols/work/result.ts';
-import { runAction } from '../actions.ts';
-import { ActionButton } from '../parts/action-button.tsx';
+import { isFinalPhase } from '#protocols/work/run-phase.ts';
 import { AskedQuestions } from '../parts/asked-questions.tsx';
 import { DeadLetterActions } from '../parts/dead-letters.tsx';
 import { Effects } from '../parts/effects.tsx';
@@ -15,6 +14,7 @@ import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed, sanitizeText } from '../parts/format.ts';
 import { Markdown } from '../parts/markdown.tsx';
 import { OfflineNote } from '../parts/offline-note.tsx';
+import { SessionActions } from '../parts/session-actions.tsx';
 import { SeverityTag } from '../parts/severity.tsx';
 import { State } from '../parts/state.tsx';
 import { Table } from '../parts/table.tsx';
@@ -178,35 +178,9 @@ function FindingLine({ finding: { severity, title, detail, where, line } }: { re
   );
 }
 
-const FINAL_STATES: ReadonlySet<string> = new Set(['done', 'superseded', 'dead']);
-
-function TaskActions({ eventId, task: { slot, state, hold, isCancelled } }: Pick<EventTaskProps, 'eventId' | 'task'>) {
+function TaskActions({ eventId, task }: Pick<EventTaskProps, 'eventId' | 'task'>) {
+  const { slot, state, isCancelled, actions, run } = task;
   const target = { id: eventId, slot };
   if (state === 'dead' && !isCancelled) return <DeadLetterActions {...target} isMain />;
-  if (FINAL_STATES.has(state)) return null;
-  const order = (command: 'pause' | 'resume' | 'cancel', successText: string) => () =>
-    runAction('orderSession', { ...target, order: command }, `${slot} ${successText}.`);
-  return (
-    <div class="acts">
-      <ActionButton
-        asks="Message to the agent"
-        run={(text) =>
-          runAction('orderSession', { ...target, order: 'steer', text }, `${slot} reads the message on its next turn.`)
-        }
-      >
-        Steer
-      </ActionButton>
-      {hold === 'paused' ? (
-        <ActionButton run={order('resume', 'resumes')}>Resume</ActionButton>
-      ) : (
-        <ActionButton run={order('pause', 'pauses after its current step')}>Pause</ActionButton>
-      )}
-      <ActionButton
-        confirm="A cancelled task cannot be resumed. Anything it has already published is kept."
-        run={order('cancel', 'is cancelled')}
-      >
-        Cancel
-      </ActionButton>
-    </div>
-  );
+  return <SessionActions {...target} actions={actions} hasRun={run !== undefined && !isFinalPhase(run.phase)} />;
 }

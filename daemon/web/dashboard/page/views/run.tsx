@@ -1,19 +1,17 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { RunLine } from '#protocols/api/run.ts';
 import { formatUsageCost } from '#protocols/display/usage-text.ts';
-import { runAction } from '../actions.ts';
+import { isFinalPhase } from '#protocols/work/run-phase.ts';
 import { open } from '../api.ts';
-import { ActionButton } from '../parts/action-button.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { count, formatDollars, sanitizeText } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
+import { SessionActions } from '../parts/session-actions.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { buildHref } from '../router.ts';
-import { useQuery } from '../use-query.ts';
-
-const FINAL_PHASES: ReadonlySet<string> = new Set(['Succeeded', 'Failed', 'Cancelled']);
+import { isAboutEvents, useQuery } from '../use-query.ts';
 
 /** The phase also depends on the Job, whose changes are in no log. */
 const REFRESH_MS = 3_000;
@@ -34,10 +32,10 @@ export function Run({ id }: { readonly id: string }) {
 
 function RunDetails({ run: line }: { readonly run: RunLine }) {
   const { run, kind, repository, branches, phase, since, cluster, attempt, message, usage, eventId, slot } = line;
-  const isFinished = FINAL_PHASES.has(phase);
+  const isFinished = isFinalPhase(phase);
   const isCancelled = phase === 'Cancelled';
-  const order = (command: 'pause' | 'resume' | 'cancel', successText: string) => () =>
-    runAction('orderSession', { id: eventId, slot, order: command }, successText);
+  const { answer: event } = useQuery('explain', { id: eventId }, { changes: isAboutEvents, when: !isFinished });
+  const actions = event?.tasks.find((task) => task.slot === slot)?.actions;
   return (
     <article>
       <p class="quiet">
@@ -66,18 +64,7 @@ function RunDetails({ run: line }: { readonly run: RunLine }) {
           ['Editor', !isFinished && <code key="editor">mindmesh runs editor {run}</code>],
         ]}
       />
-      {!isFinished && (
-        <div class="acts">
-          <ActionButton run={order('pause', 'Run suspended. Its branch and commits are kept.')}>Suspend</ActionButton>
-          <ActionButton run={order('resume', 'Run resumed from its branch.')}>Resume</ActionButton>
-          <ActionButton
-            confirm="A cancelled run cannot be resumed. Commits that it pushed are kept."
-            run={order('cancel', 'Run cancelled.')}
-          >
-            Cancel
-          </ActionButton>
-        </div>
-      )}
+      <SessionActions id={eventId} slot={slot} actions={actions} hasRun />
       <h2>Output</h2>
       {isCancelled ? (
         <p class="quiet">The output of a cancelled run is not kept.</p>

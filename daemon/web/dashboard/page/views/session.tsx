@@ -2,10 +2,9 @@ import { truncate } from '#lib/truncate.ts';
 import type { LiveMessage } from '#protocols/api/live.ts';
 import type { AuditLine } from '#protocols/records/audit-line.ts';
 import { DAY_MS } from '#protocols/time.ts';
-import { runAction } from '../actions.ts';
 import { ApiError } from '../api.ts';
-import { ActionButton } from '../parts/action-button.tsx';
 import { More, QueryResult } from '../parts/query-result.tsx';
+import { SessionActions } from '../parts/session-actions.tsx';
 import { State } from '../parts/state.tsx';
 import { Prose, Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
@@ -44,30 +43,14 @@ export function Session({ id: sessionKey }: { readonly id: string }) {
             {session?.nodeName && ` on ${session.nodeName}`}
             {session?.step && `, next: ${session.step}`} · <a href={buildHref('events', id)}>view event</a>
           </p>
-          {session && <Orders id={id} slot={slot} isPaused={state === 'paused'} />}
+          {session && (
+            <SessionActions id={id} slot={slot} actions={session.actions} hasRun={session.run !== undefined} />
+          )}
           <h2>Conversation</h2>
           <Conversation subject={subject} general={slot.split('@')[0] ?? ''} words={query.answer?.words ?? []} />
         </article>
       )}
     </QueryResult>
-  );
-}
-
-function Orders({ isPaused, ...target }: { readonly id: string; readonly slot: string; readonly isPaused: boolean }) {
-  const steer = (text: string) =>
-    runAction('orderSession', { ...target, order: 'steer', text }, 'The agent reads the message on its next turn.');
-  const resume = () => runAction('orderSession', { ...target, order: 'resume' }, `${target.slot} resumes.`);
-  return (
-    <div class="acts">
-      {isPaused && (
-        <ActionButton isMain run={resume}>
-          Resume
-        </ActionButton>
-      )}
-      <ActionButton isMain={!isPaused} asks="Message to the agent" run={steer}>
-        Steer
-      </ActionButton>
-    </div>
   );
 }
 

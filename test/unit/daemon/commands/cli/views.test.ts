@@ -51,7 +51,6 @@ import { render, toYaml } from '../../../../../daemon/commands/cli/output/render
 import type { Display, Format, Rendering } from '../../../../../daemon/commands/cli/output/rendering.ts';
 import {
   orderedRendering,
-  runOrderedRendering,
   sessionRendering,
   sessionsRendering,
 } from '../../../../../daemon/commands/cli/views/sessions.ts';
@@ -177,10 +176,11 @@ const SHOWN: Readonly<Record<string, (format: Format) => Promise<string>>> = {
   'sessions-ls': shown(sessionsRendering, SESSIONS),
   'sessions-show': shown(sessionRendering, SESSION),
   'sessions-pause': shown(orderedRendering, { order: 'pause', eventId: EVENT, slots: [buildSlotId('triage-general')] }),
-  'runs-suspend': shown(runOrderedRendering, {
+  'runs-suspend': shown(orderedRendering, {
     order: 'pause',
     eventId: EVENT,
     slots: [buildSlotId('developer-general')],
+    withRuns: [buildSlotId('developer-general')],
   }),
   'sessions-steer': shown(orderedRendering, { order: 'steer', eventId: EVENT, slots: [buildSlotId('triage-general')] }),
   'approvals-ls': shown(approvalsRendering, APPROVALS),
