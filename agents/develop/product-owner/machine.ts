@@ -2,7 +2,7 @@ import type { ConversationState } from '#protocols/records/agent-records.ts';
 import type { IssuePlan } from '#protocols/work/issue-plan.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { normalizeText } from '../../review/remarks/same-problem.ts';
-import { READY_LABEL, UNCLEAR_LABEL } from '../tables/development-rule.ts';
+import { hasLabel, READY_LABEL, UNCLEAR_LABEL } from '../tables/development-rule.ts';
 import type { DevelopmentState } from '../tables/rounds.ts';
 import type { IssueAnalysis } from './form.ts';
 import type { IssueSnapshot } from './issue-snapshot.ts';
@@ -135,10 +135,6 @@ export function decideVerdict(
     asked: [...(known?.asked ?? []), ...ask],
     labels: { add: hasLabel(labels, add) ? [] : [add], remove: hasLabel(labels, remove) ? [remove] : [] },
   };
-}
-
-function hasLabel(labels: readonly string[], label: string): boolean {
-  return labels.some((each) => each.toLowerCase() === label);
 }
 
 /** Compares questions without case and punctuation. Questions that a model rephrases count as new. */

@@ -24,6 +24,7 @@ import { parseRelayFacts } from '../tables/development-rule.ts';
 import { countDevelopments, type DevelopmentState, loadDevelopmentState } from '../tables/rounds.ts';
 import { computeApprovalCode } from './approval-code.ts';
 import { type AnalysisResult, analyseIssue } from './ask.ts';
+import { unlabelClosedIssue } from './closed-issue.ts';
 import { createCodeStep, listCodeTools } from './code-tools.ts';
 import { loadStoredConversation, recordConversation } from './conversation-store.ts';
 import { isReportedReady, planIssueEffects } from './effects.ts';
@@ -117,7 +118,12 @@ export function createProductOwnerWorkflow(parts: ProductOwnerParts): Workflow<O
     begin: () => ({ step: 'read', state: {} }),
     decode: (state) => StateSchema.safeParse(state).data as OwnerState | undefined,
     steps: {
-      read: (_state, context) => readAndPlan(context, parts),
+      read: async (_state, context) => {
+        const next = await readAndPlan(context, parts);
+        if (!('end' in next)) return next;
+        const refused = await unlabelClosedIssue(context, parts);
+        return isWait(refused) ? refused : { ...next, actions: [...(next.actions ?? []), ...refused] };
+      },
       analyse: async ({ reading, known, transcript }, context) => {
         if (reading === undefined) return RESTART;
         const { actions, ...asked } = await analyseIssue({ context, reading, known, transcript }, parts);

@@ -10,6 +10,11 @@ export const APPROVAL_SOURCE = 'approval';
 /** Source of the events that notify an issue of a change to another subject. */
 export const RELAY_SOURCE = 'relay';
 
+/** Forges ignore the case of labels. */
+export function hasLabel(labels: readonly string[], label: string): boolean {
+  return labels.some((each) => each.toLowerCase() === label);
+}
+
 export interface RelayFacts {
   /** Number of the issue's pull request, which was closed without a merge. */
   readonly closedPull?: number;
@@ -62,7 +67,7 @@ export function decideDevelopment(facts: DevelopmentFacts): DevelopmentDecision 
   // Another org's issue has no repository here.
   if (issue === undefined || issue.isPullRequest || event.repository === '') return { may: false, why: 'no-issue' };
   if (issue.state !== 'open') return { may: false, why: 'closed' };
-  const isLabeled = issue.labels.some((label) => label.toLowerCase() === READY_LABEL);
+  const isLabeled = hasLabel(issue.labels, READY_LABEL);
   // The node that pushes checks the waiver (T13).
   const isWaived = isWaiverEvent(event.id);
   if (!isLabeled && !approvesAnnounced && !isWaived) return { may: false, why: 'not-ready' };

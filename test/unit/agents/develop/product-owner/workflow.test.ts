@@ -402,8 +402,10 @@ test('product owner / follows its issue into development and to its end', async 
     JSON.stringify(await doneOf(node, comment)),
     /"summary":"Handed over to the developer agent: see its task/,
   );
+  assert.deepEqual(world.issue.labels, ['ready-for-dev']);
   await works(node, world.closed());
   assert.deepEqual(await statesOf(node), ['analyzing', 'ready_for_dev', 'in_development', 'completed']);
+  assert.deepEqual(world.issue.labels, []);
   assert.equal(world.ofAgents.length, 1);
 });
 
