@@ -46,7 +46,7 @@ export const META_ROWS = {
   sightings: z.object({ card: NodeCardSchema, epoch: EpochSchema, at, state: z.enum(['live', 'left', 'silent']) }),
   /** Id of a chat channel → the problems of `status` that were posted there. */
   posted_problems: z.array(PostedProblemSchema),
-  /** Times that say how far back this node may request missing reviews (W12). */
+  /** Times that say how far back this node may request missing reviews (W12), and since when repositories are missing. */
   coverage: z.number(),
   /** (route, expression, time zone) → the last time that this node saw fired, or when it first had the schedule. */
   schedules: at,

@@ -21,6 +21,7 @@ import type { ReviewEnd } from '../tables/review-ends.ts';
 import { type ConnectedParts, type ConnectedRepository, listConnected } from './connected.ts';
 import { Coverage, type CoverageParts } from './coverage.ts';
 import { FailedReviews, REPAIR_WAIT_MS } from './failed-reviews.ts';
+import { MissingRepositories } from './missing-repositories.ts';
 import { RepositoryReconciler, type RepositoryReconcilerParts, type RoundBudget } from './repository-reconciler.ts';
 
 export interface ReconcilerOptions {
@@ -69,6 +70,7 @@ export class Reconciler {
   readonly #parts: ReconcilerParts;
   readonly #coverage: Coverage;
   readonly #failed: FailedReviews;
+  readonly #missing: MissingRepositories;
   readonly #watches = new Map<string, Watch>();
   /** Repositories, by their name in subjects, in which a review may have just been missed. */
   readonly #suspects = new Set<string>();
@@ -86,6 +88,7 @@ export class Reconciler {
     this.#queue = new WorkQueue('cannot list the connected repositories', parts.runtime);
     this.#coverage = new Coverage(options.horizonMs, parts);
     this.#failed = new FailedReviews({ ...parts, coverage: this.#coverage });
+    this.#missing = new MissingRepositories(options.self, options.horizonMs, { ...parts, signal: this.#queue.signal });
     parts.journal.onCommit((entries) => {
       for (const { decoded } of entries) if (decoded.ok && this.#isStarted) this.#onRecord(decoded.record);
     });
@@ -176,7 +179,8 @@ export class Reconciler {
   async #compareDue(): Promise<void> {
     const { self, horizonMs } = this.#options;
     const { runtime, tables } = this.#parts;
-    const interrupted = await this.#coverage.beginRound();
+    await this.#missing.check();
+    const interrupted = (await this.#coverage.beginRound()).union(this.#missing.returned);
     const failing = await this.#listFailing();
     const hasFailedReviews = (name: string) => failing.has(resolveKnownName(name, tables));
     const connected = await listConnected(self, runtime.wall() - horizonMs, this.#parts, {
@@ -256,7 +260,7 @@ export class Reconciler {
       const problem = `cannot check open pull requests for missing reviews: ${message}`;
       if (problem !== watch.problem?.problem)
         runtime.log.warn({ repository: name, problem, fix }, 'cannot reconcile; will retry');
-      // The poller reports its own repositories, and one that was deleted has no pull requests.
+      // The poller reports its own repositories, and `MissingRepositories` follows one that was deleted.
       watch.problem = repository.key === undefined || hasCategory(error, 'not-found') ? undefined : { problem, fix };
       watch.dueAt = runtime.monotonic() + Math.max(RECONCILE_INTERVAL_MS, retryAt - runtime.wall());
       // Taking away the access to a repository disconnects it.

@@ -23,7 +23,7 @@ import { createRetryEvent, deriveRetryId, type RetriedTask } from '../queries/re
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../queries/review-state.ts';
 import { REVIEW_TTL_MS } from '../tables/expire-reviews.ts';
 import { getSubjectNumber, getSubjectRepository } from '../tables/pulls.ts';
-import type { ConnectedRepository } from './connected.ts';
+import { type ConnectedRepository, toRepositoryFacts } from './connected.ts';
 import type { Coverage } from './coverage.ts';
 import type { FailedReviews } from './failed-reviews.ts';
 import { OpenPulls } from './open-pulls.ts';
@@ -103,12 +103,7 @@ export class RepositoryReconciler {
   async run(feed: Feed, connected: ConnectedRepository, start: number, budget: RoundBudget): Promise<Comparison> {
     const { tables, signal, runtime } = this.#parts;
     const repository = await feed.readRepository(signal);
-    const identity = {
-      source: repository.url,
-      repository: repository.name,
-      type: '',
-      data: { repositoryId: repository.id },
-    };
+    const identity = toRepositoryFacts(repository);
     const key = repositoryIdKey(identity) ?? '';
     // Another repository has taken its name.
     if (connected.key !== undefined && connected.key !== key) return { isUnfinished: false };

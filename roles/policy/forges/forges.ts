@@ -11,6 +11,8 @@ export const DEFAULT_FORGE: ForgeTable = GITHUB;
 /** Follows the source in the id of a polled event. */
 export const POLLED_ID_MARK = ':poll-';
 
+const RECONCILED_TYPE = 'pull_request.reconciled';
+
 /** An event, or its row in a table. */
 type TypedEvent = Pick<MeshEvent, 'type'>;
 
@@ -46,7 +48,12 @@ export function isPullRequestResumed(event: TypedEvent): boolean {
 
 /** Whether reconciliation found a pull request in a state that no event had reported (W12). */
 export function isReconciledState(event: TypedEvent): boolean {
-  return shortTypeOf(event) === 'pull_request.reconciled';
+  return shortTypeOf(event) === RECONCILED_TYPE;
+}
+
+/** Returns the type that `isReconciledState` accepts, on the forge of an event. */
+export function toReconciledType(event: TypedEvent): string {
+  return (findForge(event) ?? DEFAULT_FORGE).typePrefix + RECONCILED_TYPE;
 }
 
 /** Whether commits were pushed to a pull request. */

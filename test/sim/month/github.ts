@@ -121,6 +121,10 @@ export class TeamGitHub {
   edits = 0;
   /** The names of the repository that effects were sent to, in their order. */
   readonly writtenTo: string[] = [];
+  /** What a feed gets when it reads the repository. */
+  readFailure: Error | undefined;
+  /** Changes if another repository takes the name. */
+  repositoryId: number = WHERE.id;
   #where = WHERE;
   readonly #things = new Map<number, Thing>();
   readonly #threads: Thread[] = [];
@@ -312,7 +316,10 @@ export class TeamGitHub {
     };
     return {
       source: 'github',
-      readRepository: async () => ({ id: WHERE.id, name: this.#where.full_name, url: this.#where.html_url }),
+      readRepository: async () => {
+        if (this.readFailure !== undefined) throw this.readFailure;
+        return { id: this.repositoryId, name: this.#where.full_name, url: this.#where.html_url };
+      },
       listOpenPulls: async () => {
         const open = [...this.#things.values()].filter(({ branch, state }) => branch && state === 'open');
         const items = open.map((each) => toThreadState(read(each))).sort((a, b) => b.updatedAt - a.updatedAt);
