@@ -15,6 +15,8 @@ const ran = (count: number) => `${count} ran: ${count} passed, 0 failed`;
 const json = (value: object) => `${JSON.stringify(value, null, 2)}\n`;
 const formatReport = (headline: string, ...rows: string[]) =>
   [`${headline}\n`, '| Tests | Before | With this change |', '|---|---|---|', ...rows].join('\n');
+const withFailing = (row: string, command: string, name: string) =>
+  `${row}\n\nFailing tests of ${command}:\n\n- \`${name}\``;
 const writeNodeTest = (imports: string, actual: string, expected: string) =>
   `import assert from 'node:assert/strict';\nimport { test } from 'node:test';\n${imports}\n\ntest('it', () => assert.equal(${actual}, ${expected}));\n`;
 
@@ -72,7 +74,11 @@ snapshots:
         await reportTests(workspace, { 'rope/src/index.js': 'export const feet = 7;\n' }),
         formatReport(
           FAIL,
-          `| \`(cd ../rope && pnpm run build) && pnpm test\` in \`sail\` | ${ran(2)} | **2 ran: 1 passed, 1 failed** |`,
+          withFailing(
+            `| \`(cd ../rope && pnpm run build) && pnpm test\` in \`sail\` | ${ran(2)} | **2 ran: 1 passed, 1 failed** |`,
+            '`(cd ../rope && pnpm run build) && pnpm test` in `sail`',
+            'it',
+          ),
         ),
       );
       await workspace.write('sail/package.json', json({ ...sail, devDependencies: { 'is-number': '7.0.0' } }));
@@ -184,7 +190,11 @@ test(
           formatReport(
             FAIL,
             `| \`go test ./...\` in \`fee\` | ${ran(1)} | ${ran(1)} |`,
-            `| \`go test ./...\` in \`bill\` | ${ran(1)} | **1 ran: 0 passed, 1 failed** |`,
+            withFailing(
+              `| \`go test ./...\` in \`bill\` | ${ran(1)} | **1 ran: 0 passed, 1 failed** |`,
+              '`go test ./...` in `bill`',
+              'TestBill',
+            ),
           ),
         );
         await workspace.write('bill/go.mod', `${files['bill/go.mod']}\n${HALF_MODULE.mod}`);
@@ -246,7 +256,14 @@ test('host / builds / Maven has its plugins and the runner of the tests without 
   await withBuilds(files, async ({ open }) => {
     assert.equal(
       await reportTests(await open(), { 'src/main/java/Fee.java': writeFee(3) }),
-      formatReport(FAIL, `| \`mvn --offline --batch-mode test\` | ${ran(1)} | **1 ran: 0 passed, 1 failed** |`),
+      formatReport(
+        FAIL,
+        withFailing(
+          `| \`mvn --offline --batch-mode test\` | ${ran(1)} | **1 ran: 0 passed, 1 failed** |`,
+          '`mvn --offline --batch-mode test`',
+          'FeeTest.fee',
+        ),
+      ),
     );
   });
 });

@@ -35,7 +35,7 @@ test('host / developer / an approved issue becomes a draft pull request after a 
     );
     assert.deepEqual([made[1]?.filesChanged, made[1]?.testsGenerated], [['mean.js'], ['mean.test.js']]);
     const actions = records.flatMap((record) => (record.type === 'action' ? [record.actionType] : []));
-    assert.deepEqual(actions, ['planned', 'wrote', 'tried', 'wrote', 'tried']);
+    assert.deepEqual(actions, ['planned', 'wrote', 'tried', 'wrote', 'tried', 'tests-reported']);
     assert.deepEqual(
       issues.texts.map((text) => text.replace('### Developer\n\n', '')),
       [

@@ -10,10 +10,8 @@ import { resolveManifest } from '../../context/prompts/manifests.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { markQuestion } from '../../repository/issues/own-questions.ts';
-import { formatTestResults } from '../../repository/testing/summary.ts';
 import { performPlan } from '../../review/default-workflow/publish.ts';
 import { recordGeneration } from '../tables/generations.ts';
-import { formatUnconfirmed } from './doubts/texts.ts';
 import { describeChanges, findNewDescription, formatCommitMessage } from './names.ts';
 import { formatRefusedFiles } from './protected-paths.ts';
 import {
@@ -26,6 +24,7 @@ import {
 } from './publish.ts';
 import { updateDescription } from './pull/description.ts';
 import { type AskedPlaces, type PullAnswer, placeAnswer, toAskedPlaces } from './pull/places.ts';
+import { formatChangedTests, recordReportedTests } from './pull/reported-tests.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from './state.ts';
 import { formatAddedPackages } from './writing/dependencies.ts';
 
@@ -66,13 +65,7 @@ export async function publishAnswer(
   const details = joinBlocks([
     refused,
     formatAddedPackages(state.added, parts.redact),
-    formatTestResults(
-      state.tests ?? [],
-      state.lacking ?? [],
-      parts.redact,
-      false,
-      formatUnconfirmed(state, parts.redact),
-    ),
+    await formatChangedTests({ number, sha }, state, work, parts),
     formatWaiver(state, parts.redact),
   ]);
   const { merge } = state.review;
@@ -81,6 +74,7 @@ export async function publishAnswer(
   const [subject = ''] = formatCommitMessage(commitMessage, origin, parts.redact).split('\n');
   const wait = await reply(`In ${renderCode(sha.slice(0, 7), parts.redact)}${merged}:`, { notes, subject, details });
   if (wait !== undefined) return wait;
+  await recordReportedTests({ number, sha }, state, work, parts);
   // A person's pull request has no generation.
   if (state.review.generationId !== '') {
     const description = findNewDescription(state.changes);

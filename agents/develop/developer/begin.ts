@@ -10,6 +10,7 @@ import { findGrant } from '../tables/grant.ts';
 import { beginReview, createStateFromPull } from './begin-review.ts';
 import { HOP_LIMIT } from './hop-limit.ts';
 import { loadApprovedComments } from './issue-comments.ts';
+import { recoverLostPulls } from './lost-pulls.ts';
 import { findPriorWork } from './prior-work.ts';
 import { refuseSecondDraft } from './proposals.ts';
 import type { ReviewParts } from './publish.ts';
@@ -52,11 +53,13 @@ export async function beginDevelopment(
   if (textHash !== grant.textHash) return { end: createNoteAnalysis(STOPS.edited) };
   const said = await loadApprovedComments({ subject: event.subject, textHash }, context, parts);
   const approved = { number, title, body, textHash, said };
-  const { open: pull, count: earlier } = await findPriorWork({ ...context, assignment }, parts);
-  const requests = pull && (await loadEarlierRequests(pull, context, parts)).text;
   const { repository } = event;
   const source = { repository, branch: defaultBranch || undefined, forge: parts.forge, signal };
   const { baseBranch, branchPrefix } = await loadRepositorySettings(source);
+  const finished = await recoverLostPulls({ issue: approved, branchPrefix }, { ...context, assignment }, parts);
+  if (finished !== undefined) return finished;
+  const { open: pull, count: earlier } = await findPriorWork({ ...context, assignment }, parts);
+  const requests = pull && (await loadEarlierRequests(pull, context, parts)).text;
   if (!pull && baseBranch && (await parts.forge.tip({ repository, branch: baseBranch }, signal)) === undefined)
     return { end: createNoteAnalysis(STOPS.noBranch(baseBranch)) };
   const state =

@@ -32,6 +32,7 @@ import {
   toDeveloperAnalysis,
 } from './give-up.ts';
 import { DeveloperStateSchema } from './legacy.ts';
+import { recoverLostPulls } from './lost-pulls.ts';
 import { describeChanges } from './names.ts';
 import { openTaskWorkspace } from './open-workspace.ts';
 import type { DevelopmentParts } from './parts.ts';
@@ -97,7 +98,7 @@ const TEST_LIMITS = { keepBytes: 262_144 };
 export function createDeveloperWorkflow(parts: DeveloperParts): Workflow<State> {
   return {
     begin: () => ({ step: 'begin', state: null }),
-    decode: (state) => (state === null ? null : DeveloperStateSchema.safeParse(state).data),
+    decode: (state) => (state === null ? null : decodeCheckpoint(state)),
     steps: {
       begin: (_state, context) => begin(context, parts),
       plan: reporting(WRITING, timed(plan, parts), parts),
@@ -109,6 +110,15 @@ export function createDeveloperWorkflow(parts: DeveloperParts): Workflow<State> 
       publish: timed(publishChanges, parts),
     },
   };
+}
+
+/** States that were read from a checkpoint. That may come from a backup, and be older than the work on the forge. */
+const RESUMED = new WeakSet<DeveloperState>();
+
+function decodeCheckpoint(stored: unknown): DeveloperState | undefined {
+  const state = DeveloperStateSchema.safeParse(stored).data;
+  if (state !== undefined) RESUMED.add(state);
+  return state;
 }
 
 async function begin(context: TaskContext, parts: DeveloperParts): Promise<StepResult<State>> {
@@ -135,6 +145,11 @@ function timed(
     if (assignment === undefined || state === null) return { to: 'begin', state: null, skipCheckpoint: true };
     const startedAt = parts.runtime.monotonic();
     const work = { ...context, assignment };
+    const finished = RESUMED.has(state) && state.review === undefined && (await recoverLostPulls(state, work, parts));
+    if (finished) {
+      await reportProgress(finished.end.answer.summary, work, parts);
+      return finished;
+    }
     const current = await followRenamedBase(state, work, parts);
     const guarded = isProposalWork(current, work, parts) ? await guardProposal(current, work, parts) : current;
     if (!('issue' in guarded)) return guarded;

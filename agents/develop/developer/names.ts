@@ -40,6 +40,11 @@ export function buildBranchName({ kind, prefix = `${kind}/`, number, title, earl
   return [`${prefix}${number}`, name, earlier === 0 ? '' : earlier + 1].filter((part) => part !== '').join('-');
 }
 
+/** Whether the developer or a coding agent names a branch for the issue like this, whatever its title and kind were. */
+export function isIssueBranch(branch: string, number: number, prefix = 'feature/'): boolean {
+  return [prefix, 'feature/', 'bugfix/', 'feature/issue-'].some((each) => `${branch}-`.startsWith(`${each}${number}-`));
+}
+
 /** Returns the changes whose text still counts: from the last one with `describesAll`. Empty text replaces nothing. */
 function selectCurrentChanges(all: readonly Change[], field: keyof ChangeText): readonly Change[] {
   const changes = all.filter((change) => change[field].trim() !== '');

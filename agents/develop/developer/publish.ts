@@ -14,6 +14,7 @@ import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { formatTestResults } from '../../repository/testing/summary.ts';
+import { CODE_DIGITS } from '../routing/approval-code.ts';
 import { type Generation, recordGeneration } from '../tables/generations.ts';
 import { listReviewers } from './conventions/approver.ts';
 import { applyCommitConventions, loadCommitConventions } from './conventions/commit-conventions.ts';
@@ -22,6 +23,7 @@ import type { Change } from './form.ts';
 import { buildBranchName, describeChanges, formatCommitMessage } from './names.ts';
 import type { DevelopmentParts } from './parts.ts';
 import { formatRefusedFiles } from './protected-paths.ts';
+import { recordReportedTests } from './pull/reported-tests.ts';
 import { type DeveloperState, splitIssue } from './state.ts';
 import { formatAddedPackages } from './writing/dependencies.ts';
 
@@ -55,7 +57,7 @@ export async function publishPullRequest(
   const effectBase = { ...assignment, hops: event.hops + 1 };
   const commit = await buildCommit(changeSet, state, work, parts);
   const push: BranchBody = { expected: null, commit };
-  await parts.effects.perform(
+  const pushed = await parts.effects.perform(
     { ...effectBase, name: 'branch', kind: 'branch', target: { repository, branch }, body: push },
     signal,
   );
@@ -74,6 +76,7 @@ export async function publishPullRequest(
   );
   const prNumber = Number(ref.id);
   await recordGeneration({ ...buildGeneration(state, work, 'pr_created', parts), prNumber }, assignment, parts);
+  await recordReportedTests({ number: prNumber, sha: pushed.ref.id }, state, work, parts);
   return prNumber;
 }
 
@@ -82,7 +85,7 @@ export async function buildCommit(
   { files, base, baseSha }: ChangeSet,
   { changes, issue, plan }: DeveloperState,
   { event, general, signal }: AssignedTask,
-  { self, forge, redact }: Pick<AgentParts, 'self' | 'forge' | 'redact'>,
+  { forge, redact }: Pick<AgentParts, 'forge' | 'redact'>,
 ): Promise<CommitBody> {
   const form = await loadCommitConventions({ ...locateEvent(event), forge, signal });
   const { commitMessage } = describeChanges(changes);
@@ -91,7 +94,7 @@ export async function buildCommit(
     parent: baseSha,
     message: formatCommitMessage(message, { repository: event.repository, issue: issue.number }, redact),
     ...(form.signOff && { signOff: true }),
-    author: { name: `${general.name} of ${self.org}`, email: `${general.name}@mindmesh.invalid` },
+    author: { name: 'mindmesh developer', email: `${general.name}@mindmesh.invalid` },
     at: event.time,
     files: [...files].map(([path, text]) => ({ path, text, executable: base.get(path)?.executable === true })),
   };
@@ -142,9 +145,14 @@ export function formatPullDescription(state: DeveloperState, redact: Redact): st
     formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking ?? [], redact, false, formatUnconfirmed(state, redact)),
     DRAFT_NOTE,
-    `Written by the AI model ${renderCode(model, redact)} for the ${state.waivedBy === undefined ? 'approved ' : ''}text of the issue.`,
+    `Written by the AI model ${renderCode(model, redact)} for the ${state.waivedBy === undefined ? 'approved ' : ''}text of the issue (version \`${issue.textHash.slice(0, CODE_DIGITS)}\`).`,
     formatWaiver(state, redact),
   ]);
+}
+
+/** Returns the start of the hash of the text that a pull request was opened for, if its description has it. */
+export function parseTextVersion(description: string): string | undefined {
+  return /^Written by the AI model .*\(version `([0-9a-f]+)`\)/m.exec(description)?.[1];
 }
 
 /** Empty unless the work depends on a waiver. */

@@ -7,6 +7,7 @@ import { evaluateTestRun, type SuiteOutcome, type TestReport } from '../../repos
 import { getOutputLimit, type TestSuite } from '../../repository/testing/suite.ts';
 import { findEditedDefinition, MAX_SUITES, selectAffectedSuites } from '../../repository/testing/suites.ts';
 import { classifyPath } from '../../runtime/rules/paths.ts';
+import { nameFailedTests } from './failed-tests.ts';
 import { extractFailures, findNewFailures } from './failures.ts';
 import type { Change } from './form.ts';
 import { explainHiddenFiles } from './hidden-files.ts';
@@ -158,12 +159,11 @@ export function compareWithBaseline(runs: readonly SuiteRun[], baseline: readonl
       const why = explainRegression(run, before);
       return why === undefined ? [] : [{ run, why }];
     }),
-    tests: pairs.map(({ run: { suite, report }, before }) => ({
-      folder: suite.folder,
-      command: suite.shown,
-      before: before?.report ?? NOT_RUN,
-      after: report,
-    })),
+    tests: pairs.map(({ run: { suite, report, output }, before }) => {
+      const failing = nameFailedTests(output, report.counts?.failed ?? 0, before?.failures);
+      const after = failing.length === 0 ? report : { ...report, failing };
+      return { folder: suite.folder, command: suite.shown, before: before?.report ?? NOT_RUN, after };
+    }),
   };
 }
 

@@ -54,6 +54,8 @@ export const TestReportSchema = z.object({
     ] as const),
   ]),
   counts: z.object({ passed: count, failed: count, skipped: count }).optional(),
+  /** Names of the first tests that failed. Untrusted. */
+  failing: z.array(z.string()).optional(),
   /** The beginning of the output was truncated, so there may have been more tests. */
   isPartial: z.boolean().optional(),
   exitCode: z.int().nullable().optional(),

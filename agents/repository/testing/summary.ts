@@ -1,7 +1,9 @@
 import { plural } from '#lib/plural.ts';
 import { PROGRAM_NOTE } from '#roles/ports/code/workspace.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { renderDescription } from '../../context/markdown/commit-text.ts';
 import { escapeCell, renderCode, renderInline } from '../../context/markdown/outgoing.ts';
+import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import type { TestReport, TestRun } from './report.ts';
 import { countNewSkips, hasRunMoreTests } from './skipped.ts';
 import { describeUnavailable } from './unavailable.ts';
@@ -32,13 +34,45 @@ export function formatTestResults(
   isWorse = false,
   unconfirmed = '',
 ): string {
-  const warnings = unconfirmed === '' ? [] : [unconfirmed];
-  if (runs.length === 0) return [...warnings, formatUntested(NO_TEST_COMMAND)].join('\n\n');
-  const rows = runs.map(({ folder, command, before, after }) => {
-    const where = folder === '' ? '' : ` in ${escapeCell(renderCode(folder, redact))}`;
-    return `| ${escapeCell(renderCode(command, redact))}${where} | ${formatTestReport(before, redact)} | ${formatTestReport(after, redact)} |`;
-  });
-  const table = ['| Tests | Before | With this change |', '|---|---|---|', ...rows].join('\n');
+  return joinBlocks([formatTestTable(runs, redact, isWorse, unconfirmed), formatTestSetup(runs, lacking, redact)]);
+}
+
+/** The first part of `formatTestResults`: the headline, the table, and the tests that fail. */
+export function formatTestTable(
+  runs: readonly TestRun[],
+  redact: Redact,
+  isWorse: boolean,
+  unconfirmed: string,
+): string {
+  if (runs.length === 0) return joinBlocks([unconfirmed, formatUntested(NO_TEST_COMMAND)]);
+  const rows = runs.map(
+    (run) =>
+      `| ${escapeCell(formatCommand(run, redact))} | ${formatTestReport(run.before, redact)} | ${formatTestReport(run.after, redact)} |`,
+  );
+  return joinBlocks([
+    unconfirmed,
+    formatHeadline(runs, isWorse, unconfirmed === ''),
+    ['| Tests | Before | With this change |', '|---|---|---|', ...rows].join('\n'),
+    ...runs.map((run) => formatFailingTests(run, redact)),
+  ]);
+}
+
+function formatCommand({ folder, command }: TestRun, redact: Redact): string {
+  return `${renderCode(command, redact)}${folder === '' ? '' : ` in ${renderCode(folder, redact)}`}`;
+}
+
+function formatFailingTests(run: TestRun, redact: Redact): string {
+  const { failing = [], counts } = run.after;
+  if (failing.length === 0) return '';
+  const more = (counts?.failed ?? 0) - failing.length;
+  const items = [...failing.map((name) => renderCode(name, redact)), ...(more > 0 ? [`and ${more} more`] : [])];
+  // A name such as "fixes #7" must not close an issue when the description becomes a commit message.
+  const list = renderDescription(items.map((item) => `- ${item}`).join('\n'), redact);
+  return `Failing tests of ${formatCommand(run, redact)}:\n\n${list}`;
+}
+
+/** The second part of `formatTestResults`: what the test environment lacked. Empty if there is nothing to report. */
+export function formatTestSetup(runs: readonly TestRun[], lacking: readonly string[], redact: Redact): string {
   const absent = lacking.map((name) => renderCode(name, redact)).join(', ');
   const problems = new Set(runs.flatMap(({ after }) => after.installProblem?.split('\n') ?? []));
   const reasons = [...problems].map((problem) => `- ${renderCode(problem, redact)}`).join('\n');
@@ -53,9 +87,6 @@ export function formatTestResults(
     .join('\n');
   const unavailable = new Set(runs.flatMap(({ before, after }) => after.unavailable ?? before.unavailable ?? []));
   return [
-    ...warnings,
-    formatHeadline(runs, isWorse, unconfirmed === ''),
-    table,
     ...[...unavailable].map((reason) => renderInline(describeUnavailable(reason), redact)),
     ...(reasons === '' ? [] : [`Problems during setup:\n\n${reasons}`]),
     ...(remarks === '' ? [] : [`About the test environment:\n\n${remarks}`]),

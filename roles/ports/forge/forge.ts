@@ -43,8 +43,11 @@ export interface Forge {
   /** Returns the paths of all files at a ref. */
   paths(query: { repository: string; ref: string }, signal: AbortSignal): Promise<Listing<string>>;
   issue(ref: IssueRef, signal: AbortSignal): Promise<ForgeIssue>;
-  /** Returns all issues and pull requests that the mesh's account opened, oldest first. Absent without an account. */
-  ownIssues?(query: { repository: string }, signal: AbortSignal): Promise<readonly OwnIssue[]>;
+  /**
+   * Returns the issues and pull requests that the mesh's account opened, oldest first. With `openSince` (milliseconds),
+   * it omits those that have been closed and unchanged since then. Absent without an account.
+   */
+  ownIssues?(query: { repository: string; openSince?: number }, signal: AbortSignal): Promise<readonly OwnIssue[]>;
   /** Returns why a repository has no code or accepts no issue, if the forge says so. Absent without an account. */
   limitation?(
     query: { repository: string },
@@ -234,7 +237,10 @@ export interface ForgeIssue extends IssueRef {
   readonly attachments?: number;
 }
 
-export type OwnIssue = Pick<ForgeIssue, 'number' | 'title' | 'body' | 'state' | 'url' | 'isPullRequest'>;
+export type OwnIssue = Pick<ForgeIssue, 'number' | 'title' | 'body' | 'state' | 'url' | 'isPullRequest'> & {
+  /** Milliseconds by the forge's clock. */
+  readonly createdAt?: number;
+};
 
 export interface ForgeComment {
   readonly id: string;

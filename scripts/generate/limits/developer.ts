@@ -1,4 +1,5 @@
 import { MAX_TEST_ATTEMPTS } from '../../../agents/develop/developer/developer.ts';
+import { MAX_NAMED_TESTS, MAX_TEST_NAME_CHARS } from '../../../agents/develop/developer/failed-tests.ts';
 import { MAX_FINDINGS as MAX_FIXED_FINDINGS } from '../../../agents/develop/developer/fix/request.ts';
 import {
   MAX_CONFLICTS,
@@ -51,6 +52,8 @@ export const DEVELOPER_LIMITS: Limits = {
     ],
     ['Files that the developer changes', count(MAX_CHANGED_FILES), 'Further edits are rejected.'],
     ['Requests that the developer answers in one pull request', count(MAX_ROUNDS), 'It makes no more changes.'],
+    ['Failing tests that are named, per command', count(MAX_NAMED_TESTS), 'The others are counted.'],
+    ['Name of a failing test', count(MAX_TEST_NAME_CHARS, 'characters'), 'It is truncated.'],
     ['Repairs in a row', count(MAX_REPAIRS), 'The developer stops until somebody comments.'],
     [
       'Pull request into which the developer merges the base',

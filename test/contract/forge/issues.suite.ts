@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withMarker } from '../../../protocols/effects/marker.ts';
+import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import { HOUR_MS } from '../../../protocols/time.ts';
 import { type ForgeLab, nameBranch } from '../../support/forge-lab.ts';
 import { convergingSuite, idsOf, keyNumber } from '../converging.suite.ts';
 import { exactSuite, MARKER } from '../exact.suite.ts';
@@ -25,6 +27,21 @@ export function issuesSuite(lab: ForgeLab): void {
     await effects.comment.rewrite?.(at, id, MARKER, 'Second.', SIGNAL);
     assert.deepEqual(await idsOf(effects.comment, at, MARKER.key), [id]);
     assert.equal(await lab.threads.summary(at, MARKER.key, SIGNAL), withMarker('Second.', MARKER));
+  });
+
+  test('own issues / those that were closed before a time can be omitted', async () => {
+    const write = async (title: string) =>
+      Number((await effects.issue.write({ repository }, MARKER, { title, text: title }, SIGNAL)).id);
+    const [open, closed] = [await write('Open'), await write('Closed')];
+    await lab.as('alice').request(`PATCH /repos/${withoutHost(repository)}/issues/${closed}`, { state: 'closed' });
+    const list = async (openSince: number) =>
+      ((await forge.ownIssues?.({ repository, openSince }, SIGNAL)) ?? []).filter(({ number }) => number >= open);
+    const both = await list(0);
+    assert.deepEqual(
+      both.map(({ number }) => number),
+      [open, closed],
+    );
+    assert.deepEqual(await list((both[1]?.createdAt ?? 0) + HOUR_MS), both.slice(0, 1));
   });
 
   for (const content of ['+1', 'eyes'] as const) {

@@ -33,7 +33,7 @@ const CODE = 'c0dec0dec0de';
 const OWNER = signedBy('Product owner');
 const MODEL = { engine: 'model' } as const;
 const PASSED: TestReport = { end: 'passed', counts: { passed: 12, failed: 0, skipped: 0 } };
-const FAILED: TestReport = { end: 'failed', counts: { passed: 11, failed: 1, skipped: 0 } };
+const FAILED: TestReport = { end: 'failed', counts: { passed: 11, failed: 1, skipped: 0 }, failing: ['rounds down'] };
 const CHANGE = { files: [], tests: [], remove: [], rest: [], confidence: 1 };
 const STATE: DeveloperState = {
   ...createDeveloperState({ number: 9, title: 'Discounts', body: '', textHash: CODE }, 'main'),

@@ -10,6 +10,7 @@ export const IssueSchema = z.object({
   title: z.string(),
   body: z.string().nullish(),
   state: z.string(),
+  created_at: z.string().nullish(),
   user: z.object({ login: z.string() }).nullish(),
   pull_request: z.object({}).nullish(),
 });
@@ -28,17 +29,25 @@ const LIST = 'GET /repos/{owner}/{repo}/issues';
 /** Returns the issues and pull requests of our own account, oldest first. Anybody else may have copied a marker. */
 export async function listOwnIssues(
   { api, self }: OwnAccount,
-  { repository, since }: { readonly repository: string; readonly since?: string },
+  {
+    repository,
+    since,
+    state = 'all',
+  }: { readonly repository: string; readonly since?: string; readonly state?: string },
   signal: AbortSignal,
 ): Promise<readonly OwnIssue[]> {
   const login = await self();
   // GitHub knows only the first filter, and Gitea only the second.
   const filter = since === undefined ? { creator: login, created_by: login } : { since };
-  const parameters = { ...splitRepository(repository), ...filter, state: 'all' };
+  const parameters = { ...splitRepository(repository), ...filter, state };
   const { items } = await api.fetchAll({ route: LIST, parameters, schema: IssueSchema }, signal);
   const own = items.filter(({ user }) => isSameLogin(user?.login, login));
-  // A new issue shifts the pages, so an issue may be listed twice.
-  const byNumber = new Map(own.map((issue) => [issue.number, toOwnIssue(issue)]));
+  return sortByNumber(own.map(toOwnIssue));
+}
+
+/** An issue may be listed twice, because a new one shifts the pages. */
+function sortByNumber(issues: readonly OwnIssue[]): OwnIssue[] {
+  const byNumber = new Map(issues.map((issue) => [issue.number, issue]));
   return [...byNumber.values()].sort((a, b) => a.number - b.number);
 }
 
@@ -48,14 +57,26 @@ export function toOwnIssue({
   body,
   state,
   html_url,
+  created_at,
   pull_request,
 }: z.infer<typeof IssueSchema>): OwnIssue {
-  const texts = { title, body: body ?? '', url: html_url ?? '' };
+  const texts = {
+    title,
+    body: body ?? '',
+    url: html_url ?? '',
+    ...(created_at && { createdAt: Date.parse(created_at) }),
+  };
   return { number, ...texts, state: state === 'open' ? state : 'closed', isPullRequest: Boolean(pull_request) };
 }
 
 export function withOwnIssues(forge: Forge, account: OwnAccount): Forge {
-  const ownIssues: Forge['ownIssues'] = ({ repository }, signal) => listOwnIssues(account, { repository }, signal);
+  const ownIssues: Forge['ownIssues'] = async ({ repository, openSince }, signal) => {
+    if (openSince === undefined) return listOwnIssues(account, { repository }, signal);
+    const open = await listOwnIssues(account, { repository, state: 'open' }, signal);
+    const since = new Date(openSince).toISOString();
+    const closed = await listOwnIssues(account, { repository, state: 'closed', since }, signal);
+    return sortByNumber([...open, ...closed]);
+  };
   const limitation: Forge['limitation'] = ({ repository }, signal) =>
     readLimitation(bindRepository(account.api, repository, signal));
   return Object.assign(forge, { ownIssues, limitation });
