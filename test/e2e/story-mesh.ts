@@ -213,11 +213,12 @@ function assertOnce(seen: Seen, told: ReadonlySet<string>, { name, builder }: Om
   const [summary = '', ...others] = REVIEWS;
   assertEach(onPull, [summary, `URL: <https://shop.example/${name}>`, ...answer]);
   for (const each of others) assert.match(onPull.find((text) => text.includes(summary)) ?? '', new RegExp(each));
-  assert.deepEqual(seen.labels, ['ready-for-dev']);
+  assert.deepEqual(seen.labels, [], 'the merge has closed the issue');
   assert.deepEqual([...seen.labelling].sort(), [
     'labeled needs-clarification',
     'labeled ready-for-dev',
     'unlabeled needs-clarification',
+    'unlabeled ready-for-dev',
   ]);
   assert.equal(seen.pulls.length, 1);
   assert.equal(seen.branches.length, 1);

@@ -209,7 +209,7 @@ test('host / workspace / setup runs again for a change, and no test runs after i
     const app = await open({ setup: ['grep export fee.txt > made.js || ls no-fee'] });
     assert.match(
       await reportTests(app, { 'fee.txt': 'export const fee = 3;\n' }),
-      /\| 1 ran: 1 passed, 0 failed \| \*\*1 ran: 0 passed, 1 failed\*\* \|$/,
+      /\| 1 ran: 1 passed, 0 failed \| \*\*1 ran: 0 passed, 1 failed\*\* \|\n\nFailing tests of `npm test`:\n\n- `fee`$/,
     );
     assert.match(
       await reportTests(app, { 'fee.txt': 'nothing\n' }),

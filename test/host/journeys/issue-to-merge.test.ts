@@ -8,6 +8,7 @@ import { QUESTION } from '../../e2e/scripted-generals.ts';
 import { blocksOf, fillIn, openTutorial, readPage } from '../../journeys/manual.ts';
 import type { Running } from '../../journeys/terminal.ts';
 import { openBrowser } from '../../support/browser.ts';
+import { waitFor } from '../../support/wait-for.ts';
 import { needTool } from '../need.ts';
 import { DESCRIPTION, FINDING, FIX_NOTE, PATH, REPAIR_NOTE, REPLY, REQUESTED } from './scripted-model.ts';
 import { API, type Entry, Shop } from './shop.ts';
@@ -163,9 +164,14 @@ async function replyInThread(): Promise<void> {
 
 async function assertIssue(): Promise<void> {
   assertTexts(await shop.listOwn(`issues/${ISSUE}/comments`), [QUESTION, APPROVAL, 'Opened the draft pull request']);
+  await waitFor(
+    'the closed issue has no label',
+    async () => (await shop.alice.request<unknown[]>(`GET ${API}/issues/${ISSUE}/labels`)).length === 0,
+    60_000,
+  );
   const timeline = await shop.listOwn(`issues/${ISSUE}/timeline`);
   const labelling = timeline.flatMap(({ label, body }) => (label ? `${body === '1' ? '+' : '-'}${label.name}` : []));
-  assert.deepEqual(labelling.sort(), ['+needs-clarification', '+ready-for-dev', '-needs-clarification']);
+  assert.deepEqual(labelling.sort(), ['+needs-clarification', '+ready-for-dev', '-needs-clarification', '-ready-for-dev']);
   assert.equal((await shop.alice.request<{ state: string }>(`GET ${API}/issues/${ISSUE}`)).state, 'closed');
 }
 
