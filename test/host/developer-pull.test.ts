@@ -185,7 +185,10 @@ describe('host / developer / the life of its pull request', () => {
     lab.mergeability.rules.isUpToDateRequired = true;
     const [head, asked] = [await pull.head(), pull.prompts().length];
     const tip = await lab.as('alice').push({ branch: 'main', files: { 'NEWS.md': 'News.\n' } });
-    assert.match((await pull.said(/the new commits of `main`/)).join(), /are the same as for commit `\w{7}` \(2 ran: 2 passed, 0 failed\)/);
+    assert.match(
+      (await pull.said(/the new commits of `main`/)).join(),
+      /are the same as for commit `\w{7}` \(2 ran: 2 passed, 0 failed\)/,
+    );
     assert.equal(await lab.bare().text(['log', '-1', '--format=%P', pull.branch]), `${head} ${tip}`);
     assert.equal(await lab.bare().text(['diff', '--name-only', head, pull.branch]), 'NEWS.md');
     assert.equal(pull.prompts().length, asked);

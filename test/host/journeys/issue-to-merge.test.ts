@@ -171,7 +171,12 @@ async function assertIssue(): Promise<void> {
   );
   const timeline = await shop.listOwn(`issues/${ISSUE}/timeline`);
   const labelling = timeline.flatMap(({ label, body }) => (label ? `${body === '1' ? '+' : '-'}${label.name}` : []));
-  assert.deepEqual(labelling.sort(), ['+needs-clarification', '+ready-for-dev', '-needs-clarification', '-ready-for-dev']);
+  assert.deepEqual(labelling.sort(), [
+    '+needs-clarification',
+    '+ready-for-dev',
+    '-needs-clarification',
+    '-ready-for-dev',
+  ]);
   assert.equal((await shop.alice.request<{ state: string }>(`GET ${API}/issues/${ISSUE}`)).state, 'closed');
 }
 
