@@ -14,7 +14,7 @@ import { parseReviewCommand } from '#roles/policy/review.ts';
 import { getEventTitle } from '#roles/policy/title.ts';
 import { type EffectHistory, type EventHistory, getRetryTime, type Task } from '#roles/replica/tables/event-history.ts';
 import { findHold } from '../work/task-hold.ts';
-import { findFix } from '../work/task-lines.ts';
+import { findFix, isRetryFutile } from '../work/task-lines.ts';
 import { describeCommand } from './line.ts';
 
 export interface Circuit extends CircuitStatus {
@@ -199,6 +199,8 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
     ...(superseded && { supersededBy: superseded.by }),
     ...(dead && { dead: dead.dropped ? `${dead.reason} (dropped)` : dead.reason }),
     ...(facts.isCancelled?.(task) && { isCancelled: true }),
+    ...(dead?.dropped && { isDropped: true }),
+    ...(isRetryFutile(task) && { isFinal: true }),
     ...(handedBack.length > 0 && { handedBack: [...handedBack] }),
     ...(round > 0 && { round }),
     offers: offers.filter((offer) => offer.slot === slot).map(({ to, at, answer }) => ({ to, at, answer })),

@@ -5,9 +5,12 @@ import { describeWantedApproval, findDecision, type WantedApproval } from '#agen
 import { loadBriefState } from '#agents/develop/tables/brief-state.ts';
 import { computePlanHash, parseSplit } from '#agents/develop/tables/issue-plan.ts';
 import { findApprovalRound } from '#agents/develop/tables/rounds.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
 import type { Page, PageQuery } from '#protocols/api/page.ts';
 import type { ApprovalLine, ApprovalRequest } from '#protocols/api/people.ts';
+import { UNDECIDED } from '#protocols/display/seen-state.ts';
 import { MeshError } from '#protocols/errors.ts';
+import { computeDigest } from '#protocols/ids.ts';
 import type { NewRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import { describeWaiverObstacle, parseBrief } from '#protocols/work/proposal.ts';
@@ -21,6 +24,7 @@ import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
+import { describeDecision, stateChangedError } from '../state-changed.ts';
 import { type ApprovalEventOptions, createApprovalEvent } from './approval-event.ts';
 
 /** The part of the product owner's analysis that an approver sees. */
@@ -41,6 +45,7 @@ const DEFAULT_OPERATOR = 'operator';
 /** Approval requests and their decisions. A decision is a record and applies to exactly one text. */
 export class Approvals {
   readonly #parts: ApprovalsParts;
+  readonly #deciding = new KeyedMutex();
 
   constructor(parts: ApprovalsParts) {
     this.#parts = parts;
@@ -58,14 +63,73 @@ export class Approvals {
     const page = await paginate('approvals', query, async (after) => sortAfter(keyed, after));
     return {
       ...page,
-      items: await Promise.all(page.items.map(async (line) => this.#withText(await this.#withUrl(line)))),
+      items: await Promise.all(
+        page.items.map(async (line) =>
+          this.#withText(await this.#withUrl({ ...line, revision: this.#computeRevision(line) })),
+        ),
+      ),
     };
   }
 
-  /** Resolves once the decision is on disk. @throws MeshError `not-found`, `usage` if several texts match */
-  async decide({ subject, hash, verdict, reason, by = DEFAULT_OPERATOR }: ApprovalRequest): Promise<ApprovalLine> {
-    const known = resolveKnownSubject(subject, this.#parts.tables);
-    const line = selectRequest(await this.#listRequested(true, known), known, hash);
+  /** Resolves once the decision is on disk. @throws MeshError `not-found`, `state-changed`, `usage` */
+  decide(request: ApprovalRequest): Promise<ApprovalLine> {
+    const subject = resolveKnownSubject(request.subject, this.#parts.tables);
+    // Of two decisions that arrive at once, the second must see the first.
+    return this.#deciding.run(subject.toLowerCase(), async () => {
+      const lines = await this.#listRequested(true, subject);
+      const line = await this.#findSeen({ ...request, subject }, lines);
+      return this.#record(line ?? selectRequest(lines, subject, request.hash), request);
+    });
+  }
+
+  /** Returns the request whose revision the person saw, if they name one. @throws MeshError `state-changed` */
+  async #findSeen(request: ApprovalRequest, lines: readonly ApprovalLine[]): Promise<ApprovalLine | undefined> {
+    const { subject, hash, verdict, seen } = request;
+    if (seen === undefined) return undefined;
+    const named = lines.filter((line) => isAbout(subject, line));
+    const matches = named.filter((line) => hash === undefined || matchesHash(hash, line));
+    const same = matches.find((line) => seen === this.#computeRevision(line));
+    if (same !== undefined || (seen === UNDECIDED && matches.some(({ state }) => state === 'open'))) return same;
+    const [line] = matches;
+    if (line !== undefined) {
+      const isPointless = line.state === 'approved' && verdict === 'approved';
+      throw stateChangedError(
+        verdict,
+        this.#describeChange(line),
+        isPointless ? undefined : this.#computeRevision(line),
+      );
+    }
+    if (named.length > 0)
+      throw stateChangedError(verdict, `${subject} has no request with this code; its text may have changed`);
+    // A request ends with its work, but the decision stays.
+    const decided = await rangeRows(this.#parts.tables, 'approvals', { prefix: tableKey(subject, '') });
+    const [, last] = decided.toSorted(([, a], [, b]) => b.at - a.at)[0] ?? [];
+    if (last !== undefined)
+      throw stateChangedError(verdict, `${describeVerdict(subject, last)}, and has no pending request`);
+    return undefined;
+  }
+
+  #describeChange(line: ApprovalLine): string {
+    const last = this.#getLastDecision(line);
+    if (last === undefined) return `the request of ${line.subject} has changed`;
+    const verdict = describeVerdict(line.subject, last);
+    return line.state === 'open' ? `${verdict}, and is pending again: ${line.what}` : verdict;
+  }
+
+  /** Also changes if a request is decided and then opens again, such as after a failed build. */
+  #computeRevision(line: ApprovalLine): string {
+    const { at = 0, verdict = '', by = '', reason = '' } = this.#getLastDecision(line) ?? {};
+    return `${line.state}-${computeDigest([line.textHash, line.code ?? '', String(at), verdict, by, reason], 8)}`;
+  }
+
+  #getLastDecision({ subject, textHash }: ApprovalLine): Row<'approvals'> | undefined {
+    return getRow(this.#parts.tables, 'approvals', tableKey(subject, textHash));
+  }
+
+  async #record(
+    line: ApprovalLine,
+    { hash, verdict, reason, by = DEFAULT_OPERATOR }: ApprovalRequest,
+  ): Promise<ApprovalLine> {
     const at = timestamp(this.#parts.runtime);
     const decision = { by, via: 'cli', reason } as const;
     const text = { subject: line.subject, textHash: line.textHash };
@@ -244,6 +308,14 @@ function toDecisionFields({ verdict, by, via, at, reason }: Row<'approvals'>) {
   return { state: verdict, by, via, saidAt: at, reason };
 }
 
+export function describeVerdict(subject: string, { verdict, by, reason }: Row<'approvals'>): string {
+  return describeDecision({ what: subject, done: verdict, by, reason });
+}
+
+function isAbout(subject: string, line: ApprovalLine): boolean {
+  return line.subject.toLowerCase() === subject.toLowerCase();
+}
+
 function matchesHash(hash: string, { textHash, code }: ApprovalLine): boolean {
   return textHash.startsWith(hash) || code?.startsWith(hash) === true;
 }
@@ -257,7 +329,7 @@ function selectRequest(lines: readonly ApprovalLine[], subject: string, hash: st
       { fix: 'Copy the code from `mindmesh approvals ls`.' },
     );
   }
-  const named = lines.filter((line) => line.subject.toLowerCase() === subject.toLowerCase());
+  const named = lines.filter((line) => isAbout(subject, line));
   const matches = named.filter((line) => (hash === undefined ? line.state === 'open' : matchesHash(hash, line)));
   const [line, ...more] = matches;
   if (line === undefined) {

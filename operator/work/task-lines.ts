@@ -1,6 +1,7 @@
 import type { DeadLetter, TaskLine } from '#protocols/api/work.ts';
 import { describePostponement } from '#protocols/display/alert-text.ts';
 import { formatOfflineNote } from '#protocols/display/offline-text.ts';
+import type { ErrorCode } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { getPlan } from '#roles/policy/alerts.ts';
 import {
@@ -114,7 +115,14 @@ export function toDeadLetter({ eventId, event }: EventHistory, task: Task): Omit
   const { kind, subject, repository } = event;
   const fix = findFix(task);
   const letter = { eventId, slot, general, kind, subject, repository, ...dead, attempts: attempts.length, round };
-  return { ...letter, fix };
+  return { ...letter, fix, ...(isRetryFutile(task) && { isFinal: true }) };
+}
+
+/** Failures that belong to the task itself, so that no fix helps a retry. */
+const IRREVERSIBLE_CODES: ReadonlySet<string> = new Set<ErrorCode>(['org-denied', 'org-text-deleted']);
+
+export function isRetryFutile(task: Task): boolean {
+  return task.state === 'dead' && IRREVERSIBLE_CODES.has(findLastFailure(task)?.code ?? '');
 }
 
 /** Returns what a person can do about the last failure of an unfinished task. */

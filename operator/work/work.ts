@@ -33,14 +33,14 @@ export function createWorkApi({ queries, routing, ...logs }: WorkParts): Handler
     },
     deadLetters: (filter) => letters.list(filter),
     locks: ({ repository }) => loadLocks(repository, logs.tables),
-    retry: ({ id, slot }) =>
-      letters.retry(id, slot).catch(async (error: unknown) => {
+    retry: ({ id, slot, ...decision }) =>
+      letters.retry(id, slot, decision).catch(async (error: unknown) => {
         const eventId = hasCode(error, 'not-found') ? await queries.findEvent(id) : undefined;
         const reviews = eventId && (await retryEventReviews(eventId, slot, retries));
         if (reviews === undefined) throw error;
         return reviews;
       }),
-    drop: ({ id, slot }) => letters.drop(id, slot),
+    drop: ({ id, slot, ...decision }) => letters.drop(id, slot, decision),
     retryAll: (selection) => letters.applyToAll('retry', selection),
     dropAll: (selection) => letters.applyToAll('drop', selection),
     stalledReviews: (query) =>

@@ -43,6 +43,8 @@ const CampaignRowSchema = z.object({
   needsPerson: z.boolean().optional(),
   /** Set while a person's edit of the brief waits for approval. `approvalCode` does not cover it. */
   isEdited: z.boolean().optional(),
+  /** Set while a person has paused the build. */
+  isPaused: z.boolean().optional(),
   /** Whether this campaign proposed, answered or failed here, rather than finding everything as it was. */
   isNew: z.boolean(),
   cost: CostSchema,

@@ -485,6 +485,10 @@ const TaskViewSchema = z.object({
   dead: z.string().optional(),
   /** It is dead because a person cancelled it, and is no dead letter. */
   isCancelled: z.boolean().optional(),
+  /** Its dead letter was removed from the queue. */
+  isDropped: z.boolean().optional(),
+  /** It is dead, and a retry cannot succeed. */
+  isFinal: z.boolean().optional(),
   /** The event that made the task obsolete. */
   supersededBy: z.string().optional(),
   /** Peer ids of nodes that accepted the task and released it before starting. */

@@ -5,6 +5,7 @@ import { ConversationStateSchema, SESSION_ORDERS } from '../records/agent-record
 import { LessonSchema } from '../records/lesson-record.ts';
 import { RunIdSchema } from '../work/run.ts';
 import { OrderRefusalSchema, SessionActionSchema } from '../work/session-action.ts';
+import { decisionFields } from './decision.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 
@@ -101,6 +102,8 @@ const ApprovalLineSchema = z.object({
   /** What people type to approve the text; absent if that is a prefix of `textHash`. */
   code: z.string().optional(),
   state: z.enum(['open', 'approved', 'denied']),
+  /** Changes with every decision, and with the code. A decision sends it as `seen`. */
+  revision: z.string().optional(),
   what: z.string(),
   /** The hashed text: title and description of an issue. Absent if this node does not have it. */
   text: z.string().optional(),
@@ -127,7 +130,7 @@ const ApprovalRequestSchema = z.strictObject({
   hash: z.string().optional(),
   verdict: z.enum(['approved', 'denied']),
   reason: z.string().max(1_000).optional(),
-  by: z.string().min(1).max(100).optional(),
+  ...decisionFields,
 });
 export type ApprovalRequest = z.infer<typeof ApprovalRequestSchema>;
 
@@ -203,7 +206,7 @@ export const PEOPLE_ENDPOINTS = {
     response: z.array(ApprovalLineSchema),
     paged: true,
   },
-  /** Resolves once the answer is recorded. @throws MeshError `not-found`, `usage` if several texts match */
+  /** Resolves once the answer is recorded. @throws MeshError `not-found`, `state-changed`, `usage` */
   approve: {
     method: 'POST',
     path: '/v1/approvals/say',

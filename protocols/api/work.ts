@@ -4,6 +4,7 @@ import { EventIdSchema, IdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { HoldSchema } from '../work/hold.ts';
 import { OfflineHolderSchema } from '../work/offline-holder.ts';
 import { RUN_KINDS, RunIdSchema } from '../work/run.ts';
+import { decisionFields } from './decision.ts';
 import type { Endpoints } from './endpoint.ts';
 import { RouteTestViewSchema } from './operator.ts';
 import { pageFields } from './page.ts';
@@ -61,6 +62,8 @@ const DeadLetterSelectionSchema = z.strictObject({
 });
 export type DeadLetterSelection = z.infer<typeof DeadLetterSelectionSchema>;
 
+const SelectionOrderSchema = DeadLetterSelectionSchema.extend(decisionFields);
+
 const DeadLettersQuerySchema = z.object({ ...pageFields(), ...DeadLetterSelectionSchema.shape });
 export type DeadLettersQuery = z.input<typeof DeadLettersQuerySchema>;
 
@@ -80,13 +83,15 @@ const DeadLetterSchema = z.object({
   /** How often an operator retried the slot. */
   round: z.int(),
   dropped: z.boolean(),
+  /** Set if a retry cannot succeed, and is rejected. */
+  isFinal: z.boolean().optional(),
   /** Its cause, and how many dead letters across all pages share it. */
   cause: z.object({ id: IdSchema, count: z.int() }),
 });
 export type DeadLetter = z.infer<typeof DeadLetterSchema>;
 
 /** An event id or a suffix of one, and one of its slots. Without a slot: all dead slots of the event. */
-const DeadLetterRequestSchema = z.strictObject({ id: z.string(), slot: z.string().optional() });
+const DeadLetterRequestSchema = z.strictObject({ id: z.string(), slot: z.string().optional(), ...decisionFields });
 
 /** The slots that an operator changed. */
 const DeadLetterChangeSchema = z.object({ eventId: EventIdSchema, slots: z.array(SlotIdSchema) });
@@ -174,12 +179,13 @@ export const WORK_ENDPOINTS = {
     request: LocksQuerySchema,
     response: z.array(LockLineSchema),
   },
-  /** Resolves once the order is recorded, like `drop`. @throws MeshError `not-found` */
+  /** Resolves once the order is recorded, like `drop`. @throws MeshError `not-found`, `state-changed`, `retry-futile` */
   retry: {
     method: 'POST',
     path: '/v1/dlq/retry',
     summary: 'Retry the dead letters, failed tasks or unfinished reviews of an event',
     access: 'operator',
+    speaker: 'by',
     request: DeadLetterRequestSchema,
     response: DeadLetterChangeSchema,
   },
@@ -188,6 +194,7 @@ export const WORK_ENDPOINTS = {
     path: '/v1/dlq/drop',
     summary: 'Remove the dead letters of an event from the queue; they stay in the log',
     access: 'operator',
+    speaker: 'by',
     request: DeadLetterRequestSchema,
     response: DeadLetterChangeSchema,
   },
@@ -197,7 +204,8 @@ export const WORK_ENDPOINTS = {
     path: '/v1/dlq/retry-all',
     summary: 'Retry all dead letters, or those of one cause or general',
     access: 'operator',
-    request: DeadLetterSelectionSchema,
+    speaker: 'by',
+    request: SelectionOrderSchema,
     response: z.array(DeadLetterChangeSchema),
     answerMs: 600_000,
   },
@@ -206,7 +214,8 @@ export const WORK_ENDPOINTS = {
     path: '/v1/dlq/drop-all',
     summary: 'Remove all dead letters from the queue, or those of one cause or general',
     access: 'operator',
-    request: DeadLetterSelectionSchema,
+    speaker: 'by',
+    request: SelectionOrderSchema,
     response: z.array(DeadLetterChangeSchema),
     answerMs: 600_000,
   },

@@ -30,7 +30,13 @@ export const ORG_ERRORS = {
     retryable: false,
     http: 403,
     text: 'the org {org} rejected the task: {reason}',
-    fix: 'Ask the operators of that org to allow the task, then run `mindmesh dlq retry EVENT`. `mindmesh dlq ls` shows the EVENT. A denial by an approver is final.',
+    fix: 'Ask the operators of that org to allow the task, then run `mindmesh dlq retry EVENT`. `mindmesh dlq ls` shows the EVENT.',
+  },
+  'org-denied': {
+    retryable: false,
+    http: 403,
+    text: 'the org {org} rejected the task: {reason}',
+    fix: 'A denial is final. Request the work again, such as with `/mindmesh review`, or drop the dead letter.',
   },
   'org-text-deleted': {
     retryable: false,

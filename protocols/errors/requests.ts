@@ -43,6 +43,18 @@ export const REQUEST_ERRORS = {
     text: 'the applied set has changed since it was read (now: {current})',
     fix: 'Run `mindmesh apply` again to see what would change now.',
   },
+  'state-changed': {
+    retryable: false,
+    http: 409,
+    text: 'nothing was {done}: {change}',
+    fix: 'Check the current state, then decide again.',
+  },
+  'retry-futile': {
+    retryable: false,
+    http: 409,
+    text: 'a retry of {what} cannot succeed: {reason}',
+    fix: 'Request the work again, and remove the dead letter with `mindmesh dlq drop`.',
+  },
   internal: {
     retryable: true,
     http: 500,

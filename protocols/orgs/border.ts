@@ -141,6 +141,8 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
     final: z.boolean(),
     /** The org has ended the partnership, and cancelled the task. */
     ended: z.literal(true).optional(),
+    /** An approver denied the task, which no change of the policy reverses. */
+    denied: z.literal(true).optional(),
   }),
   /** `waiting`: for a person of the receiving org. */
   z.object({ type: z.literal('open'), state: z.enum(['waiting', 'running']) }),

@@ -314,10 +314,12 @@ const RetriedRecordSchema = z.object({
   type: z.literal('retried'),
   round: z.int().positive(),
   attempts: z.int().nonnegative(),
+  /** The operator who ordered it. */
+  by: z.string().optional(),
 });
 
 /** `mindmesh dlq drop`: the dead letter of that round is no longer listed. */
-const DroppedRecordSchema = z.object({ ...taskFields, type: z.literal('dropped'), round });
+const DroppedRecordSchema = z.object({ ...taskFields, type: z.literal('dropped'), round, by: z.string().optional() });
 
 /** An effect outside the mesh. `kind` is a name of EFFECT_CLASSES, or one of a later version. */
 const effectFields = { ...taskFields, key: EffectKeySchema, kind: z.string(), target: EffectTargetSchema };

@@ -267,7 +267,13 @@ export class BorderHandler {
     if (isQuestion && !decision.allowed) return refuse(decision.reason);
     // The reasons may name services of this org.
     if (task.done === undefined) return { type: 'failed', reason: `${task.general} failed to complete the task` };
-    if (isQuestion) return refuse(`an approver in ${this.#options.org} denied the task`);
+    if (isQuestion)
+      return {
+        type: 'refused',
+        reason: `an approver in ${this.#options.org} denied the task`,
+        final: true,
+        denied: true,
+      };
     return this.#signResult(from, event, { slot: task.slot, ...task.done });
   }
 

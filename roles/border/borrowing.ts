@@ -239,7 +239,7 @@ async function fetchResult(
   return handleFinalReply(reply, offered, context, options, parts);
 }
 
-/** @throws MeshError `org-busy`, `org-refused`, `org-result-invalid` */
+/** @throws MeshError `org-busy`, `org-refused`, `org-denied`, `org-result-invalid` */
 async function handleFinalReply(
   reply: BorderReply,
   offered: OfferState,
@@ -267,6 +267,7 @@ async function handleFinalReply(
     }
     case 'refused':
       if (reply.ended) await cancelTask(context, describeDeparture(org), parts);
+      if (reply.denied) throw new MeshError('org-denied', { org, reason: reply.reason });
       throw new MeshError(reply.final ? 'org-refused' : 'org-busy', { org, reason: reply.reason });
     case 'failed':
       throw new MeshError(

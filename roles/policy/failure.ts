@@ -175,5 +175,6 @@ const FINAL_CODES = [
   'endpoint-question',
   'org-unshared',
   'org-refused',
+  'org-denied',
   'org-result-invalid',
 ] as const;

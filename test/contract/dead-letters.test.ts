@@ -4,7 +4,7 @@ import { computeCauseId } from '../../operator/work/dead-letters.ts';
 import type { DeadLetter } from '../../protocols/api/work.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
-import { deadRecord, distributionRecord, eventId, eventRecord } from '../fakes/records.ts';
+import { deadRecord, distributionRecord, eventId, eventRecord, failedRecord, startedRecord } from '../fakes/records.ts';
 import { startedNode } from '../fakes/replica-node.ts';
 import { serveLists } from '../support/served-lists.ts';
 
@@ -62,10 +62,10 @@ async function served(t: TestContext) {
     ];
   });
   await Promise.all(records.map((record) => node.replica.append(record)));
-  const { cli } = await serveLists(t, node);
+  const { cli, typed, api } = await serveLists(t, node);
   const json = async (...argv: string[]) => JSON.parse((await cli(...argv, '-o', 'json')).out);
   const letters = (...more: string[]): Promise<DeadLetter[]> => json('dlq', 'ls', '-n', '1000', ...more);
-  return { cli, json, letters, cause: (await letters()).at(-1)?.cause?.id ?? '' };
+  return { node, api, typed, cli, json, letters, cause: (await letters()).at(-1)?.cause?.id ?? '' };
 }
 
 test('dead letters / the list names each cause once, and counts beyond its page', async (t) => {
@@ -108,4 +108,54 @@ test('dead letters / all are meant only if the command says so, and it says when
   assert.equal((await json('dlq', 'drop', '--all')).length, 121);
   assert.deepEqual(await letters(), []);
   assert.equal((await cli('dlq', 'retry', '--all')).out, 'No matching dead letters: nothing was retried.\n');
+});
+
+test('dead letters / of two orders about one state, one is refused, and names the other', async (t) => {
+  const { api } = await served(t);
+  const order = { id: eventId(1), seen: 'dead-0' };
+  const [dropped, retried] = await Promise.allSettled([
+    api.drop({ ...order, by: 'ada' }),
+    api.retry({ ...order, by: 'bob' }),
+  ]);
+  assert.equal(dropped.status, 'fulfilled');
+  assert.match(retried.status === 'rejected' ? retried.reason.message : '', /of acme\/hidden#1 was dropped by ada$/);
+});
+
+test('dead letters / a terminal asks before it retries a dropped letter, and a script does not', async (t) => {
+  const { cli, typed } = await served(t);
+  for (const n of [1, 2]) assert.equal((await typed('', 'dlq', 'drop', eventId(n))).code, 0);
+  const declined = await typed('', 'dlq', 'retry', eventId(1));
+  assert.match(declined.asked, /was dropped by ada.*anyway/s);
+  assert.match(declined.err, /--seen dropped-0/);
+  assert.equal(declined.code, 1);
+  assert.match((await typed('y', 'dlq', 'retry', eventId(1))).out, /retried/);
+  assert.match((await typed('y', 'dlq', 'drop', eventId(1))).err, /was retried by ada/);
+  assert.equal((await cli('dlq', 'retry', eventId(2), '--seen', 'open')).code, 1);
+  assert.equal((await cli('dlq', 'retry', eventId(2))).code, 0);
+});
+
+test('dead letters / the command that the list suggests acts only on what was listed', async (t) => {
+  const { cli, json } = await served(t);
+  const { out } = await cli('dlq', 'ls', '-n', '1000');
+  const command = /mindmesh (dlq retry .* 120@\d+)/.exec(out)?.[1]?.split(' ') ?? assert.fail(out);
+  await cli('dlq', 'drop', eventId(1));
+  const { err } = await cli(...command);
+  assert.match(err, /119 such dead letters instead of 120.*acme\/hidden#1 was dropped/s);
+  assert.equal((await json(...command.with(-1, /--seen (\d+@\d+)/.exec(err)?.[1] ?? ''))).length, 119);
+});
+
+test('dead letters / a task that a partner’s approver denied cannot be retried', async (t) => {
+  const { node, cli, json } = await served(t);
+  const failure = { code: 'org-denied', message: 'an approver denied the task', final: true };
+  const decided = [eventRecord(123), distributionRecord(123, [node.peer])];
+  const ended = [startedRecord(123), failedRecord(123, failure), deadRecord(123)];
+  await Promise.all([...decided, ...ended].map((record) => node.replica.append(record)));
+  const refused = await cli('dlq', 'retry', eventId(123));
+  assert.match(refused.err, /cannot succeed: an approver denied the task/);
+  assert.equal(refused.code, 1);
+  assert.equal((await json('dlq', 'retry', '--all')).length, 122);
+  assert.match((await cli('dlq', 'retry', '--all')).err, /cannot succeed/);
+  assert.match((await cli('dlq', 'ls')).out, /then +mindmesh dlq drop/);
+  assert.doesNotMatch((await cli('dlq', 'show', eventId(123))).out, /dlq retry/);
+  assert.equal((await cli('dlq', 'drop', eventId(123))).code, 0);
 });

@@ -120,6 +120,9 @@ suite('e2e / awaited partner', { concurrency: true }, () => {
     assert.ok(summary.includes('/mindmesh review'));
     await awaitText(acme, ['status'], /the partner globex rejected the task/);
     await awaitText(acme, ['explain', subject], /an approver in globex denied the task/);
+    const [letter] = await acme.json('dlq', 'ls');
+    assert.equal(letter.isFinal, true);
+    assert.equal((await acme.cli('dlq', 'retry', letter.eventId)).code, 1);
     assert.doesNotMatch(await awaitText(globex, ['explain', request.eventId], /denied by/), /interrupted|attempt 2/);
 
     await alice.comment(number, '/mindmesh review');

@@ -3,11 +3,10 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { Locator } from 'playwright-core';
-import { StoryMesh } from '../e2e/story-mesh.ts';
 import { openBrowser } from '../support/browser.ts';
-import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { DashboardPage } from './dashboard-page.ts';
+import { startDecisionScene } from './decision-scene.ts';
 import { clickTwice } from './double-click.ts';
 import { needTool } from './need.ts';
 
@@ -20,14 +19,7 @@ for (const tool of ['git', 'bwrap', 'chromium'] as const) needTool(tool);
 const agents = await mkdtemp('/var/tmp/mindmesh-actions-');
 await chmod(agents, 0o711);
 await writeFile(join(agents, 'story-agent'), '#!/bin/sh\nexec sleep 600\n', { mode: 0o755 });
-const story = await StoryMesh.start({
-  as: 'app',
-  names: ['rebate'],
-  agents,
-  // No node offers this general, so its tasks become dead letters.
-  routes: [{ name: 'audit', match: { kind: 'release_published' }, generals: ['auditor'] }],
-  overrides: { routing: { waitingDeadline: '1s' }, http: { auth: { openLoopbackReads: false } } },
-});
+const { story, client, url, requestApproval, replaceDeadLetters } = await startDecisionScene(agents);
 const browser = await openBrowser();
 const ending = Promise.withResolvers<{ content: string }>();
 after(async () => {
@@ -36,15 +28,9 @@ after(async () => {
   await story.stop();
   await rm(agents, { recursive: true, force: true });
 });
-story.model.prependFixture({
-  match: { systemMessage: 'You are a product owner analysing an issue' },
-  response: { content: JSON.stringify({ needs_clarification: false, questions: [], refined_description: 'Clear.' }) },
-});
 
 story.model.prependFixture({ match: { userMessage: /Take your time/ }, response: () => ending.promise });
 
-const client = () => story.mesh.client('orchestrator');
-const url = `http://127.0.0.1:${story.mesh.node('orchestrator').dashboardPort}`;
 const view = await DashboardPage.open(browser, (await client().signInLink()).url);
 const { page } = view;
 const dialog = page.getByRole('dialog');
@@ -54,34 +40,13 @@ const button = (name: string, within: Locator = page.locator('main')) =>
 
 let serial = 0;
 
-/** Returns the pending approval of a new issue. */
-async function requestApproval(body = 'There should be one.') {
-  const subject = `acme/shop#${await story.lab.as('alice').openIssue({ title: `Rebate ${++serial}`, body })}`;
-  const find = async () => (await client().approvals({})).find((line) => line.subject === subject);
-  return waitFor('the approval', find, WAIT_MS);
-}
-
 async function showApprovals(): Promise<void> {
   while ((await client().approvals({})).length < 2) await requestApproval();
   await visit('waiting');
 }
 
 async function showDeadLetters(count: number): Promise<void> {
-  const { payload } =
-    exampleWebhooks().find((each) => each.event === 'release' && Object(each.payload).action === 'published') ??
-    assert.fail();
-  const isIdle = async () =>
-    (await client().events({ kind: 'release_published' })).every(({ state }) => state === 'dead' || state === 'done');
-  await waitFor('retried tasks to fail again', isIdle);
-  await client().dropAll({});
-  for (let i = 0; i < count; i++) {
-    const release = { ...Object(payload).release, id: ++serial };
-    await postWebhook(story.mesh.url('aggregator'), story.mesh.secret, {
-      event: 'release',
-      payload: { ...Object(payload), release },
-    });
-  }
-  await waitFor('the dead letters', async () => (await client().deadLetters({})).length === count);
+  await replaceDeadLetters(count);
   await visit('waiting');
 }
 

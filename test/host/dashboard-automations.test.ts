@@ -95,7 +95,7 @@ test('host / dashboard / automations / Run starts a campaign, and each role sees
 test('host / dashboard / automations / a run on one repository hides no earlier proposal', SLOW, async () => {
   await connect(home).runGeneral({ general: 'upgrade', repositories: ['acme/mail'] });
   await view.page.getByText('1 repository: 1 waiting for approval').waitFor({ timeout: WAIT_MS });
-  await view.page.getByRole('link', { name: '5 waiting for approval, from all runs' }).waitFor();
+  await view.page.getByRole('link', { name: '5 waiting for approval, 4 of them not in the table below' }).waitFor();
   await connect(home).runGeneral({ general: 'upgrade', repositories: [] });
   await view.page.getByText('5 waiting for approval, 1 nothing to do').waitFor({ timeout: WAIT_MS });
 });
@@ -119,7 +119,12 @@ test('host / dashboard / automations / proposals come first, are listed once, an
 test('host / dashboard / automations / an approval shows the question and links its issue', SLOW, async () => {
   await view.press('Approve', row(/legacy/));
   await view.page.getByRole('dialog').getByText(VERSIONS.legacy).waitFor();
+  // A colleague declines while the dialog is open, and a double click does not overrule them.
+  await connect(home).approve({ subject: 'acme/legacy#1', verdict: 'denied', by: 'bob', reason: 'Not now.' });
   await confirmTwice('Approve', 400);
+  await view.page.getByRole('dialog').getByText(/was denied by bob.*Not now/).waitFor();
+  await view.page.getByRole('dialog').getByText(VERSIONS.legacy).waitFor();
+  await confirmTwice('Approve anyway', 400);
   await awaitRow(/legacy.*failed/);
   await view.show('Waiting for you');
   const card = view.card(QUESTION);

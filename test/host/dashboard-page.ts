@@ -60,10 +60,11 @@ export class DashboardPage {
     return this.page.locator('.card').filter({ hasText: text });
   }
 
-  /** Moves the pointer first, so that the page does not take the click for the second of a double click. */
+  /** Moves the pointer before, so that this is no double click, and afterwards, so that the list is not held. */
   async press(name: string, within: Page | Locator = this.page): Promise<void> {
     await this.page.mouse.move(0, 0);
     await within.getByRole('button', { name, exact: true }).click();
+    await this.page.mouse.move(0, 0);
   }
 
   /** Presses in the dialog that has opened. */

@@ -146,7 +146,7 @@ describe('the dashboard', () => {
     await approval.getByText('feat: A rebate for totals').waitFor();
     await view.checkLooks('approval');
     await view.press('Approve', approval);
-    await view.said('Approved: development of issue');
+    await view.said(`Approved acme/shop#${issue}: development of issue`);
 
     await view.show('Work');
     await view.page.getByRole('link', { name: 'Agent sessions' }).click();
@@ -198,7 +198,7 @@ describe('the dashboard', () => {
     const letter = view.card('auditor');
     await letter.waitFor();
     await view.press('Retry', letter);
-    await view.said('Retrying auditor.');
+    await view.said('Retrying auditor of ');
     await letter.waitFor({ state: 'detached' });
     await letter.waitFor();
     await view.press('Drop', letter);
@@ -223,7 +223,7 @@ describe('the dashboard', () => {
     await view.press('Drop all', both);
     await view.confirm('Drop all');
     await view.said('Dropped: 2 tasks.');
-    for (const request of requests) assert.deepEqual((await request).postDataJSON(), { cause: cause?.id });
+    for (const request of requests) assert.equal((await request).postDataJSON().cause, cause?.id);
     await letter.waitFor({ state: 'detached' });
     view.checkProblems();
   });
@@ -374,9 +374,10 @@ describe('the dashboard', () => {
       await waitFor('the dead letter', async () =>
         (await client().deadLetters({})).some(({ eventId }) => eventId === id),
       );
+      await view.page.reload();
       await view.press(act, view.card('an old dead letter'));
-      await view.confirm(act);
-      await view.said(`${said} ${id}.`);
+      if (act === 'Drop') await view.confirm(act);
+      await view.said(`${said} auditor of ${event?.subject}.`);
     }
     await view.page.unrouteAll({ behavior: 'wait' });
     view.checkProblems();

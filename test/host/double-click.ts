@@ -37,6 +37,7 @@ export async function clickTwice(target: Locator, gapMs: number): Promise<string
   await click(gapMs, 3);
   assert.equal(await page.evaluate('clicks'), 1, `clicks ${gapMs} ms apart on ${target}`);
   await input.detach();
+  await page.mouse.move(0, 0);
   page.off('request', note);
   return sent;
 }

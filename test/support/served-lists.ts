@@ -83,5 +83,16 @@ export async function serveLists(t: TestContext, node: ReplicaNode) {
     const code = await runCli([...argv, '--socket', socket], terminal);
     return { code, out: terminal.out(), err: terminal.err() };
   };
-  return { url, socket, cli };
+  /** The same as Ada in a terminal, who gives this answer to a question. */
+  const typed = async (answer: string, ...argv: readonly string[]) => {
+    const terminal = fakeTerminal({ isTTY: true, env: { USER: 'ada', NO_COLOR: '1' } });
+    let asked = '';
+    const prompt = async (question: string) => {
+      asked += question;
+      return answer;
+    };
+    const code = await runCli([...argv, '--socket', socket], { ...terminal, stdin: { ...terminal.stdin, prompt } });
+    return { code, asked, out: terminal.out(), err: terminal.err() };
+  };
+  return { api, url, socket, cli, typed };
 }

@@ -14,7 +14,10 @@ import { type BriefState, loadBriefState } from '../../develop/tables/brief-stat
 import { withNumber } from '../../develop/tables/issue-plan.ts';
 
 export interface Outcome
-  extends Pick<CampaignRow, 'state' | 'detail' | 'url' | 'isUntested' | 'isPartial' | 'isEdited' | 'needsPerson'> {
+  extends Pick<
+    CampaignRow,
+    'state' | 'detail' | 'url' | 'isUntested' | 'isPartial' | 'isEdited' | 'isPaused' | 'needsPerson'
+  > {
   /** The events in which the developer worked on the brief, for any campaign. */
   readonly builds?: readonly EventId[];
 }
@@ -87,6 +90,7 @@ async function describeBuild(
   if (latest === undefined) return { state: is, detail, builds };
   const { tasks } = await loadEventHistory(latest, parts);
   const isStopped = is === 'failed' && tasks.some((task) => isCancelled(latest, task, tables));
+  if (is === 'building' && tasks.some(({ isPaused }) => isPaused)) return { state: is, isPaused: true, detail, builds };
   if (pull === undefined) return { state: isStopped ? 'cancelled' : is, detail, builds };
   const effects = tasks.flatMap((task) => task.effects);
   const repairs = (await loadDecidedEvents(withNumber(subject, pull), tables)).filter(

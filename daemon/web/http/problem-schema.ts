@@ -12,6 +12,8 @@ export const ProblemSchema = z.object({
   fix: z.string(),
   /** True if the same request may succeed later. */
   retryable: z.boolean(),
+  /** With `state-changed`: send this as `seen` to decide anyway. Absent if nothing is left to decide. */
+  current: z.string().optional(),
   /** The log has more under this id. */
   requestId: z.string().optional(),
 });

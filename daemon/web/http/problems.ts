@@ -21,6 +21,8 @@ export function toProblem(error: MeshError, context: ProblemContext = {}): Probl
     code: error.code,
     fix: error.fix,
     retryable: error.retryable,
+    ...(error.code === 'state-changed' &&
+      error.facts.current !== undefined && { current: String(error.facts.current) }),
   };
 }
 

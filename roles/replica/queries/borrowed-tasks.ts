@@ -24,7 +24,7 @@ export function explainDeadLetter(task: Task): { readonly org: string; readonly 
   const org = task.plan.absentOrgs?.join(', ') ?? findLender(task);
   if (org === undefined) return undefined;
   const failure = findLastFailure(task);
-  if (failure?.code === 'org-refused') return { org, cause: PARTNER_CAUSES.rejected };
+  if (failure?.code === 'org-refused' || failure?.code === 'org-denied') return { org, cause: PARTNER_CAUSES.rejected };
   // A task is not started while its partner is known to be unavailable, so it may have no failure.
   return failure === undefined || failure.away === 'org' ? { org, cause: PARTNER_CAUSES.overdue } : undefined;
 }

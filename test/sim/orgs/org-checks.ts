@@ -66,6 +66,7 @@ function judgeRefusal(id: EventId, task: Task, happening: Happening, plan: OrgPl
   const reasons: Readonly<Record<string, boolean>> = {
     'org-unshared': isEverUnshared,
     'org-refused': rules.some((rule) => rule === undefined || rule.needsPerson),
+    'org-denied': rules.some((rule) => rule?.needsPerson),
     'org-result-invalid': hasFalseResults,
   };
   if (reasons[code] !== true)

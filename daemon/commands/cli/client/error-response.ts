@@ -4,7 +4,12 @@ import { truncate } from '#lib/truncate.ts';
 import { ERRORS, MeshError } from '#protocols/errors.ts';
 
 /** The fields of a problem (RFC 9457) that a command shows. */
-const ProblemSchema = z.object({ code: z.string(), detail: z.string(), fix: z.string() });
+const ProblemSchema = z.object({
+  code: z.string(),
+  detail: z.string(),
+  fix: z.string(),
+  current: z.string().exactOptional(),
+});
 
 /** Whether the response comes from a daemon rather than from a proxy in between. */
 export function isProblem(body: string): boolean {

@@ -80,3 +80,10 @@ export const DECRYPT_OPTIONS: readonly Option[] = [
   { name: 'identity', type: 'text', value: 'FILE', help: 'age private key file to decrypt the backup' },
   { name: 'passphrase-file', type: 'text', value: 'FILE', help: 'passphrase file to decrypt the backup' },
 ];
+
+export const SEEN = {
+  name: 'seen',
+  type: 'text',
+  value: 'STATE',
+  help: 'fail if the state is no longer this one, e.g. open (the default in a terminal)',
+} as const;

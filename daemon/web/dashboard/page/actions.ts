@@ -1,7 +1,6 @@
 import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import { type ApiRequest, type ApiResponse, call, describeError, type EndpointName, send } from './api.ts';
-import { extendClickPause } from './second-click.ts';
 
 export interface Toast {
   readonly text: string;
@@ -61,7 +60,6 @@ export function useAction(
     setBusy(true);
     dismiss();
     await run().catch((error: unknown) => report(describeError(error)));
-    extendClickPause();
     setBusy(false);
   };
   return [isBusy, start];

@@ -65,11 +65,17 @@ export type ApiRequest<N extends EndpointName> = Api[N] extends { readonly reque
 export class ApiError extends Error {
   readonly status: number;
   readonly fix: string;
+  /** Set if a decision was refused because its object has changed: the `seen` with which to decide anyway. */
+  readonly current: string | undefined;
 
-  constructor(status: number, { detail = '', fix = '' }: { readonly detail?: string; readonly fix?: string }) {
+  constructor(
+    status: number,
+    { detail = '', fix = '', current }: Partial<Record<'detail' | 'fix' | 'current', string>>,
+  ) {
     super(detail || `the node returned HTTP ${status}`);
     this.status = status;
     this.fix = fix;
+    this.current = current;
   }
 }
 

@@ -1,13 +1,14 @@
 import { type ComponentType, render } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
 import { dismiss } from './actions.ts';
+import { keepFocus } from './focus.ts';
 import { listenToKeys } from './keys.ts';
 import { connect } from './live.ts';
-import { me, restoreSession } from './me.ts';
+import { author, isSigningIn, me, restoreSession } from './me.ts';
 import { ActionDialog } from './parts/action-button.tsx';
 import { Empty } from './parts/query-result.tsx';
+import { followPointer } from './pointer.ts';
 import { interceptLinks, route } from './router.ts';
-import { ignoreSecondClicks } from './second-click.ts';
 import { Shell } from './shell.tsx';
 import './style.css';
 import { Ask } from './views/ask.tsx';
@@ -66,7 +67,7 @@ const DETAIL_VIEWS: Readonly<Record<string, ComponentType<{ readonly id: string 
 
 function Page() {
   if (me.value === undefined) return null;
-  return me.value === null ? <SignIn /> : <Dashboard />;
+  return me.value === null || isSigningIn.value ? <SignIn /> : <Dashboard key={author.value} />;
 }
 
 /** Holds the stream and all loaded data, so that they end with the sign-in. */
@@ -93,7 +94,8 @@ function updateTitle(): void {
 }
 
 new MutationObserver(updateTitle).observe(document.body, { childList: true, characterData: true, subtree: true });
-ignoreSecondClicks();
+followPointer();
+keepFocus();
 interceptLinks();
 listenToKeys();
 await restoreSession();

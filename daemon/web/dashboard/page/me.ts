@@ -1,4 +1,4 @@
-import { signal } from '@preact/signals';
+import { batch, effect, signal } from '@preact/signals';
 import type { AccessRole } from '#protocols/api/access.ts';
 import type { SignInSession } from '#protocols/api/sign-in.ts';
 import { ApiError, describeError, onUnauthenticated, open, send } from './api.ts';
@@ -15,6 +15,22 @@ export const me = signal<SignInSession | null | undefined>(undefined);
 
 /** Why the sign-in form is shown, or why the last attempt failed. */
 export const signInProblem = signal<string | undefined>(undefined);
+
+/** Shows the form on a node that lets this address read without a sign-in. */
+export const isSigningIn = signal(false);
+
+const AUTHOR_KEY = 'author';
+
+/** Whose unsent input the tab stores. It outlasts the end of a sign-in, but does not reach the next person. */
+export const author = signal(sessionStorage.getItem(AUTHOR_KEY));
+
+effect(() => {
+  const person = me.value && `${me.value.name} ${me.value.role}`;
+  if (!person || isSigningIn.value || person === author.peek()) return;
+  sessionStorage.clear();
+  sessionStorage.setItem(AUTHOR_KEY, person);
+  author.value = person;
+});
 
 function endSession(): void {
   if (me.value != null) signInProblem.value = 'Your sign-in has ended. Sign in again.';
@@ -37,11 +53,16 @@ export async function restoreSession(): Promise<void> {
   await signIn({ code });
 }
 
-async function loadSession(): Promise<void> {
+/** @param offersForm whether the form stays on a node that would otherwise make the person a viewer without a word */
+async function loadSession(offersForm = false): Promise<void> {
   try {
-    me.value = await send<SignInSession>('GET', PATH);
+    const session = await send<SignInSession>('GET', PATH);
+    batch(() => {
+      me.value = session;
+      isSigningIn.value = offersForm && !session.isSignedIn;
+    });
   } catch (error) {
-    if (!(error instanceof ApiError && error.status === 401)) setTimeout(loadSession, 1_000);
+    if (!(error instanceof ApiError && error.status === 401)) setTimeout(loadSession, 1_000, offersForm);
   }
 }
 
@@ -63,9 +84,10 @@ export async function signIn(credentials: { readonly token: string } | { readonl
   try {
     me.value = await send<SignInSession>('POST', SCOPED_PATH, credentials);
     signInProblem.value = undefined;
+    isSigningIn.value = false;
   } catch (error) {
     signInProblem.value = describeError(error);
-    await loadSession();
+    await loadSession(true);
   }
 }
 
@@ -74,5 +96,12 @@ export async function signOut(): Promise<void> {
   await send('DELETE', SCOPED_PATH);
   // The input of forms is not for the next person.
   sessionStorage.clear();
-  await loadSession();
+  author.value = null;
+  await loadSession(true);
+}
+
+/** Leaves the form without signing in. */
+export function continueAsViewer(): void {
+  isSigningIn.value = false;
+  signInProblem.value = undefined;
 }

@@ -7,11 +7,12 @@ import { me } from './me.ts';
 import { Dialog } from './parts/dialog.tsx';
 import { Facts } from './parts/facts.tsx';
 import { CodeText } from './parts/fix.tsx';
+import { hasHeldUpdates } from './pointer.ts';
 import { ROOT } from './root.ts';
 import { buildHref, route } from './router.ts';
 import { useQuery } from './use-query.ts';
 import { useWaitingLists } from './use-waiting-lists.ts';
-import { SignOutButton } from './views/sign-in.tsx';
+import { SignInButton, SignOutButton } from './views/sign-in.tsx';
 
 const KEYS: readonly (readonly [string, string])[] = [
   ['/', 'search'],
@@ -95,6 +96,7 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
         )}
         {children}
       </main>
+      <HeldNote />
       <NoticeBar />
       <Help />
     </div>
@@ -116,8 +118,17 @@ function CurrentUser() {
   const { name, role, isSignedIn } = me.value ?? { name: '', role: '', isSignedIn: false };
   return (
     <span class="quiet">
-      {name}, {role} {isSignedIn && <SignOutButton />}
+      {name}, {role} {isSignedIn ? <SignOutButton /> : <SignInButton />}
     </span>
+  );
+}
+
+function HeldNote() {
+  if (!hasHeldUpdates.value) return null;
+  return (
+    <p class="banner held" role="status">
+      Updates are paused while you point at a row.
+    </p>
   );
 }
 

@@ -2,6 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { LiveMessage } from '#protocols/api/live.ts';
 import { ApiError, type ApiRequest, type ApiResponse, type EndpointName, read } from './api.ts';
 import { subscribe } from './live.ts';
+import { cancelUpdate, updateWhenFree } from './pointer.ts';
 import { visit } from './visit.ts';
 
 export interface QueryState<T> {
@@ -56,6 +57,18 @@ export function useQuery<N extends EndpointName>(
     const controller = new AbortController();
     let state: 'idle' | 'busy' | 'due' = 'idle';
     let retry: ReturnType<typeof setTimeout> | undefined;
+    let shown: string | undefined;
+    const show = (query: QueryState<ApiResponse<N>>) => {
+      const json = JSON.stringify(query.answer);
+      const update = () => {
+        shown = json;
+        setLoaded({ key, query });
+      };
+      cancelUpdate(controller);
+      // The person asked for the first response, and an equal one moves nothing.
+      if (shown === undefined || shown === json) update();
+      else updateWhenFree(controller, update);
+    };
     const refetch = async () => {
       if (state !== 'idle') {
         state = 'due';
@@ -66,7 +79,7 @@ export function useQuery<N extends EndpointName>(
       try {
         const { answer, next } = await read(name, request, { pages, signal: controller.signal });
         const more = next === undefined ? undefined : () => setWanted({ key, pages: pages + 1 });
-        if (!controller.signal.aborted) setLoaded({ key, query: { answer, more } });
+        if (!controller.signal.aborted) show({ answer, more });
       } catch (error) {
         if (controller.signal.aborted) return;
         setLoaded((last) => ({ key, query: { ...(last.key === key && last.query), problem: error as Error } }));
@@ -88,6 +101,7 @@ export function useQuery<N extends EndpointName>(
     const timer = everyMs === undefined ? undefined : setInterval(refetch, everyMs);
     return () => {
       controller.abort();
+      cancelUpdate(controller);
       unsubscribe();
       clearInterval(timer);
       clearTimeout(retry);

@@ -78,3 +78,68 @@ test('campaign approvals / a failed build is shown with its reason and its issue
   assert.deepEqual([line?.url, line?.buildProblem], [proposal.url, 'No pull request.']);
   assert.equal((await api.subject({ subject: 'acme/a@generals/upgrade' })).state, 'failed');
 });
+
+test('campaign approvals / a campaign that a colleague has changed is refused, and names the decision', async () => {
+  const { node, id, code, counts } = await startPending();
+  const api = listsOf(node);
+  const hash = await code();
+  await api.approve({ subject: 'acme/b#1', verdict: 'denied', by: 'bob', reason: 'not now' });
+  await assert.rejects(api.approve({ subject: id, hash, verdict: 'approved', seen: 'open' }), {
+    code: 'state-changed',
+    message: /acme\/b#1 was denied by bob \(not now\)/,
+  });
+  assert.equal(await counts(), '2 waiting for approval, 1 denied');
+});
+
+test('approvals / of two decisions about one state, only the first counts', async () => {
+  const { node, counts } = await startPending();
+  const api = listsOf(node);
+  const [{ subject, revision: seen } = assert.fail()] = (await api.approvals({ limit: 1 })).items;
+  const outcomes = await Promise.allSettled(
+    (['denied', 'approved'] as const).map((verdict) => api.approve({ subject, verdict, seen })),
+  );
+  assert.deepEqual(
+    outcomes.map(({ status }) => status),
+    ['fulfilled', 'rejected'],
+  );
+  assert.equal(await counts(), '2 waiting for approval, 1 denied');
+});
+
+test('approvals / a request that is open again after a failed build is not the one that was seen', async () => {
+  const { node, build, endBuild } = await startPending();
+  const api = listsOf(node);
+  const proposal = proposalOf('acme/a');
+  const find = async () =>
+    (await api.approvals({ limit: 10 })).items.find(({ subject }) => subject === proposal.subject);
+  const request = { subject: proposal.subject, verdict: 'approved', seen: (await find())?.revision } as const;
+  await endBuild(await build(proposal), proposal, 'failed');
+  await assert.rejects(api.approve(request), /was approved by .* and is pending again/);
+  assert.equal((await api.approve({ ...request, seen: (await find())?.revision })).state, 'approved');
+});
+
+test('approvals / a terminal asks before it overrules, and a script does not', async (t) => {
+  const { node, counts } = await startPending();
+  const { cli, typed } = await serveLists(t, node);
+  const { subject, textHash } = proposalOf('acme/a');
+  assert.equal((await typed('', 'approvals', 'deny', subject, '--by', 'bob', '--reason', 'not now')).asked, '');
+  const declined = await typed('n', 'approvals', 'approve', subject, textHash);
+  assert.match(declined.asked, /was denied by bob.*not now.*anyway/s);
+  assert.deepEqual([declined.code, await counts()], [1, '2 waiting for approval, 1 denied']);
+  assert.match((await typed('y', 'approvals', 'approve', subject)).out, /is approved by ada/);
+  assert.equal((await cli('approvals', 'deny', subject, textHash, '--seen', 'open')).code, 1);
+  assert.equal((await cli('approvals', 'deny', subject, textHash)).code, 0);
+});
+
+test('campaign approvals / a paused build is shown as paused', async () => {
+  const { node, build, counts } = await startPending();
+  const { eventId, slot } = await build(proposalOf('acme/a'));
+  await node.replica.append({
+    type: 'session-order',
+    at: node.runtime.wall(),
+    eventId,
+    slot,
+    order: 'pause',
+    by: 'ada',
+  });
+  assert.equal(await counts(), '2 waiting for approval, 1 paused');
+});

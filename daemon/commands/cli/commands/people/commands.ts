@@ -1,7 +1,7 @@
 import { TOKEN_ROLES } from '#protocols/api/access.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import type { Command, CommandTable } from '../../command.ts';
-import { BY, CURSOR, GENERAL, LIMIT, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
+import { BY, CURSOR, GENERAL, LIMIT, QUERY_OPTIONS, SEEN, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
 import { parseGeneralFilter, parseSlotRef, pickArgs, resolveActor } from '../requests.ts';
 import { createListLoader, createViewLoader } from '../view-command.ts';
 
@@ -116,7 +116,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     about:
       'Equivalent to a `/mindmesh ok CODE` comment by an approver on the issue or pull request. For a campaign, approves all its pending briefs, and requires the code that `explain` shows.',
     operands: [SUBJECT, HASH],
-    options: [BY, ...QUERY_OPTIONS],
+    options: [SEEN, BY, ...QUERY_OPTIONS],
     examples: [['mindmesh approvals approve acme/api#7 1f0c9a2', 'Approve the request with this code']],
     listedBy: 'approvals ls',
     load: createVerdictLoader('approved'),
@@ -125,7 +125,7 @@ export const PEOPLE_COMMANDS: CommandTable = [
     name: 'approvals deny',
     summary: 'Deny a request, or withdraw an approval',
     operands: [SUBJECT, HASH],
-    options: [{ name: 'reason', type: 'text', value: 'TEXT', help: 'reason to record' }, BY, ...QUERY_OPTIONS],
+    options: [{ name: 'reason', type: 'text', value: 'TEXT', help: 'reason to record' }, SEEN, BY, ...QUERY_OPTIONS],
     listedBy: 'approvals ls',
     load: createVerdictLoader('denied'),
   },
@@ -210,9 +210,11 @@ function order(order: 'pause' | 'resume' | 'cancel' | 'steer'): Command['load'] 
 
 function createVerdictLoader(verdict: 'approved' | 'denied'): Command['load'] {
   return createViewLoader(
-    (client, args, terminal) => {
+    async (client, args, terminal) => {
+      const { sendDecision } = await import('../decide.ts');
       const subject = getString(args, 'subject') ?? '';
-      return client.approve({ subject, verdict, ...pickArgs(args, 'hash', 'reason'), ...resolveActor(args, terminal) });
+      const request = { subject, verdict, ...pickArgs(args, 'hash', 'reason'), ...resolveActor(args, terminal) };
+      return sendDecision((fields) => client.approve({ ...request, ...fields }), args, terminal);
     },
     async () => (await import('./approvals-view.ts')).approvalRendering,
   );

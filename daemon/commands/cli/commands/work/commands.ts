@@ -11,6 +11,7 @@ import {
   OUTPUT_OPTIONS,
   QUERY_OPTIONS,
   REPOSITORY,
+  SEEN,
   WATCHABLE_QUERY_OPTIONS,
 } from '../options.ts';
 import {
@@ -65,7 +66,7 @@ const CAUSE = { name: 'cause', type: 'text', value: 'ID', help: 'filter by cause
 /** Either one event, or many dead letters. */
 const DEAD_LETTERS = {
   operands: [{ name: EVENT.name, help: `${EVENT.help}; or use --cause, --general or --all` }, SLOT],
-  options: [CAUSE, GENERAL, { name: 'all', type: 'switch', help: 'select all dead letters' }, ...QUERY_OPTIONS],
+  options: [CAUSE, GENERAL, { name: 'all', type: 'switch', help: 'select all dead letters' }, SEEN, ...QUERY_OPTIONS],
   listedBy: 'dlq ls',
 } as const;
 

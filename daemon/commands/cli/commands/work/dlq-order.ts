@@ -2,6 +2,7 @@ import { explainEventOrSubject } from '#protocols/api/explain-any.ts';
 import { resolveGeneralName } from '#protocols/generals.ts';
 import { getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
+import { sendDecision } from '../decide.ts';
 import { parseDeadLetterSelection, parseSlotRef } from '../requests.ts';
 import { createViewHandler } from '../view-handler.ts';
 import { changeRendering, changesRendering } from './dlq-view.ts';
@@ -11,7 +12,8 @@ const PAST_TENSE = { retry: 'retried', drop: 'dropped' } as const;
 /** `dlq retry` and `dlq drop`, for one event or for a selection. `dlq retry` also takes a pull request. */
 export function createDlqHandler(order: keyof typeof PAST_TENSE): CommandHandler {
   const one = createViewHandler(
-    (client, args) => client[order](parseSlotRef(args)),
+    (client, args, terminal) =>
+      sendDecision((fields) => client[order]({ ...parseSlotRef(args), ...fields }), args, terminal),
     changeRendering(PAST_TENSE[order]),
   );
   const review = createViewHandler((client, args) => {
@@ -20,7 +22,13 @@ export function createDlqHandler(order: keyof typeof PAST_TENSE): CommandHandler
     return client.retryReview({ subject, ...(general && { general: resolveGeneralName(general) }) });
   }, changesRendering(PAST_TENSE.retry));
   const many = createViewHandler(
-    (client, args) => client[`${order}All`](parseDeadLetterSelection(args)),
+    (client, args, terminal) =>
+      sendDecision(
+        (fields) => client[`${order}All`]({ ...parseDeadLetterSelection(args), ...fields }),
+        args,
+        terminal,
+        null,
+      ),
     changesRendering(PAST_TENSE[order]),
   );
   return async (args, ...rest) => {

@@ -1,6 +1,7 @@
 import { plural } from '#lib/plural.ts';
 import type { ExplainView } from '#protocols/api/operator.ts';
 import type { DeadLetter, DeadLetterChange } from '#protocols/api/work.ts';
+import { formatListState } from '#protocols/display/seen-state.ts';
 import { renderFacts } from '../../output/facts.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
@@ -38,7 +39,8 @@ function renderCause(id: string, letters: readonly DeadLetter[], display: Displa
   const title = `cause ${id}: ${plural(total, 'dead letter')}${shown}`;
   const rows: [string, string][] = [['why', reason]];
   if (fix !== undefined) rows.push(['fix', fix]);
-  rows.push(['then', `mindmesh dlq retry --cause ${id}`]);
+  const order = letters.every(({ isFinal }) => isFinal) ? 'drop' : 'retry';
+  rows.push(['then', `mindmesh dlq ${order} --cause ${id} --seen ${formatListState(letters)}`]);
   return `${display.paint.bold(sanitize(title))}\n${renderFacts(rows, display)}${renderTable(letters, COLUMNS, display)}`;
 }
 
@@ -53,7 +55,9 @@ export const deadLetterRendering: Rendering<ExplainView> = {
       ['received', formatTimestamp(view.receivedAt)],
     ];
     const tasks = view.tasks.map((task) => renderTask(task, view.names ?? {}, display));
-    const next = `  next: fix the cause, then \`mindmesh dlq retry ${view.eventId}\`; or remove it from the list with \`dlq drop\`.\n`;
+    const next = view.tasks.every(({ isFinal }) => isFinal)
+      ? `  next: a retry cannot succeed; remove it from the list with \`mindmesh dlq drop ${view.eventId}\`.\n`
+      : `  next: fix the cause, then \`mindmesh dlq retry ${view.eventId}\`; or remove it from the list with \`dlq drop\`.\n`;
     return [
       `${display.paint.bold(sanitize(view.subject))}${title}\n${renderFacts(rows, display)}`,
       ...tasks,

@@ -1,16 +1,19 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
 import type { AccessRole } from '#protocols/api/access.ts';
 import { useAction } from '../actions.ts';
-import { hasRole } from '../me.ts';
+import { ApiError, describeError } from '../api.ts';
+import { author, hasRole } from '../me.ts';
 import { route } from '../router.ts';
-import { ActionForm } from './action-form.tsx';
+import { ActionForm, KEEP_INPUT } from './action-form.tsx';
 import { Dialog } from './dialog.tsx';
 import { CodeText } from './fix.tsx';
+import { Text } from './text.tsx';
 
 interface ActionButtonProps {
-  /** Calls `runAction`. Gets the trimmed text of the dialog. */
-  readonly run: (input: string) => Promise<unknown>;
+  /** Calls `runAction`. Gets the trimmed text of the dialog, and a newer state if the person decides anyway. */
+  readonly run: (input: string, current?: string) => Promise<unknown>;
   readonly children: string;
   /** Default: operator. */
   readonly role?: AccessRole;
@@ -25,28 +28,48 @@ interface ActionButtonProps {
   readonly shown?: ComponentChildren;
 }
 
-/** The action whose dialog is open, as it was at the click. It outlives its button, which a live update may remove. */
-const opened = signal<ActionButtonProps | undefined>(undefined);
+interface OpenAction extends ActionButtonProps {
+  /** Why the node refused the action, and the state with which the person can decide anyway. */
+  readonly refusal?: { readonly text: string; readonly current: string };
+}
 
-// A dialog belongs to its page.
-route.subscribe(() => {
-  opened.value = undefined;
-});
+/** The action whose dialog is open, as it was at the click. It outlives its button, which a live update may remove. */
+const opened = signal<OpenAction | undefined>(undefined);
+
+// A dialog belongs to its page, and to the person who opened it.
+for (const owner of [route, author]) {
+  owner.subscribe(() => {
+    opened.value = undefined;
+  });
+}
+
+/** If somebody else has decided meanwhile, a dialog says so, and asks whether to decide anyway. */
+async function runOrAsk(action: OpenAction, input: string): Promise<void> {
+  try {
+    await action.run(input, action.refusal?.current);
+    if (opened.value === action) opened.value = undefined;
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.current === undefined) throw error;
+    opened.value = { ...action, refusal: { text: describeError(error), current: error.current } };
+  }
+}
 
 /** A button that changes something. Disabled, with the reason, if the user lacks the role. */
 export function ActionButton(props: ActionButtonProps) {
-  const { run, children, role = 'operator', confirm, asks, isMain = false } = props;
+  const { children, role = 'operator', confirm, asks, isMain = false } = props;
   const [isBusy, start] = useAction();
   const isAllowed = hasRole(role);
   const press = () => {
-    if (confirm === undefined && asks === undefined) void start(() => run(''));
+    if (confirm === undefined && asks === undefined) void start(() => runOrAsk(props, ''));
     else opened.value = { ...props };
   };
   return (
     <button
       type="button"
       class={isMain ? 'main' : ''}
-      disabled={!isAllowed || isBusy}
+      disabled={!isAllowed}
+      // A disabled button would lose the focus.
+      aria-disabled={isBusy || undefined}
       title={isAllowed ? undefined : `Requires the ${role} role`}
       onClick={press}
     >
@@ -59,26 +82,30 @@ export function ActionButton(props: ActionButtonProps) {
 export function ActionDialog() {
   const action = opened.value;
   if (action === undefined) return null;
-  const { run, children, role, confirm, asks, isOptional = false, shown } = action;
+  const { children, role, confirm, asks, isOptional = false, shown, refusal } = action;
+  const label = refusal ? `${children} anyway` : children;
   const draftKey = `${location.pathname} ${children} ${confirm}`;
+  // Escape keeps the input for the next time.
   const close = () => {
-    sessionStorage.removeItem(draftKey);
     if (opened.value === action) opened.value = undefined;
   };
+  const discard = () => {
+    sessionStorage.removeItem(draftKey);
+    close();
+  };
   const back = (
-    <button type="button" onClick={close}>
+    <button type="button" onClick={discard}>
       Back
     </button>
   );
+  const submit = async ({ said = '' }) => {
+    await runOrAsk(action, said);
+    return opened.value === undefined ? undefined : KEEP_INPUT;
+  };
   return (
-    <Dialog title={children} close={close}>
-      <ActionForm
-        label={children}
-        role={role}
-        draftKey={draftKey}
-        buttons={back}
-        run={({ said = '' }) => run(said).then(close)}
-      >
+    <Dialog title={label} close={close}>
+      <ActionForm label={label} role={role} draftKey={draftKey} buttons={back} run={submit}>
+        {refusal && <Refusal key={refusal.current} text={refusal.text} />}
         {confirm && (
           <p>
             <CodeText>{confirm}</CodeText>
@@ -93,5 +120,16 @@ export function ActionDialog() {
         )}
       </ActionForm>
     </Dialog>
+  );
+}
+
+/** Takes the focus, so that a second Enter overrules nobody. */
+function Refusal({ text }: { readonly text: string }) {
+  const box = useRef<HTMLParagraphElement>(null);
+  useEffect(() => box.current?.focus(), []);
+  return (
+    <p ref={box} class="banner" role="alert" tabIndex={-1}>
+      <Text>{text}</Text>
+    </p>
   );
 }

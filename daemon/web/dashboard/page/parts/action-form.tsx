@@ -8,6 +8,9 @@ import { CodeText } from './fix.tsx';
 
 type Fields = Readonly<Record<string, string>>;
 
+/** What `run` resolves with if the action is not finished, so that the input must stay. */
+export const KEEP_INPUT = Symbol('keep input');
+
 interface ActionFormProps {
   /** Text of the submit button. */
   readonly label: string;
@@ -38,7 +41,8 @@ export function ActionForm({ label, run, role = 'operator', buttons, children, .
   const readFields = () => [...new FormData(form.current ?? undefined)].map(([name, value]) => [name, String(value)]);
   const submit = async () => {
     setProblem('');
-    await run(Object.fromEntries(readFields().map(([name, value]) => [name, value?.trim()])));
+    const outcome = await run(Object.fromEntries(readFields().map(([name, value]) => [name, value?.trim()])));
+    if (outcome === KEEP_INPUT) return;
     sessionStorage.removeItem(draftKey);
     form.current?.reset();
   };

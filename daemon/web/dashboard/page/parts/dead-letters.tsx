@@ -1,4 +1,6 @@
+import type { TaskView } from '#protocols/api/operator.ts';
 import type { DeadLetter, DeadLetterChange } from '#protocols/api/work.ts';
+import { formatLetterState, formatListState } from '#protocols/display/seen-state.ts';
 import { runAction } from '../actions.ts';
 import { buildEventHref } from '../router.ts';
 import { ActionButton } from './action-button.tsx';
@@ -19,7 +21,7 @@ export function DeadLetters({ letters }: DeadLettersProps) {
     <>
       {groups.size > 1 && (
         <div class="acts">
-          <RetryQueueButton />
+          <RetryQueueButton letters={letters} />
         </div>
       )}
       {[...groups].map(([key, group]) => (
@@ -29,15 +31,27 @@ export function DeadLetters({ letters }: DeadLettersProps) {
   );
 }
 
-export function RetryQueueButton() {
+export function RetryQueueButton({ letters }: DeadLettersProps) {
+  if (!canRetry(letters)) return null;
   return (
     <ActionButton
       confirm="Retries every task in the dead-letter queue. Tasks whose cause is not fixed will fail again, and may use tokens."
-      run={() => runAction('retryAll', {}, describeChanges('Retried'))}
+      run={(_, seen = formatListState(letters)) => runAction('retryAll', { seen }, describeChanges('Retried'))}
     >
       Retry all dead letters
     </ActionButton>
   );
+}
+
+function canRetry(letters: readonly DeadLetter[]): boolean {
+  return letters.some(({ isFinal }) => !isFinal);
+}
+
+const MAX_NAMED_REPOSITORIES = 3;
+
+function formatRepositories(letters: readonly DeadLetter[]): string {
+  const names = [...new Set(letters.map(({ repository }) => repository))];
+  return `${names.slice(0, MAX_NAMED_REPOSITORIES).join(', ')}${names.length > MAX_NAMED_REPOSITORIES ? ' and others' : ''}`;
 }
 
 function describeChanges(verb: string): (changes: readonly DeadLetterChange[]) => string {
@@ -52,7 +66,11 @@ function CauseCard({ letters }: DeadLettersProps) {
   return (
     <section class="card">
       <h3>
-        <Text>{isMany ? `${count(cause.count, 'task')} with the same cause` : `${slot} · ${subject}`}</Text>
+        <Text>
+          {isMany
+            ? `${count(cause.count, 'task')} with the same cause · ${formatRepositories(letters)}`
+            : `${slot} · ${subject}`}
+        </Text>
       </h3>
       <p>
         <Text>{reason}</Text>
@@ -68,16 +86,21 @@ function CauseCard({ letters }: DeadLettersProps) {
 }
 
 function LetterGroup({ cause, letters }: DeadLettersProps & { readonly cause: NonNullable<DeadLetter['cause']> }) {
-  const target = { cause: cause.id };
+  const order =
+    (name: 'retryAll' | 'dropAll', verb: string) =>
+    (_: string, seen = formatListState(letters)) =>
+      runAction(name, { cause: cause.id, seen }, describeChanges(verb));
   return (
     <>
       <div class="acts">
-        <ActionButton isMain run={() => runAction('retryAll', target, describeChanges('Retried'))}>
-          Retry all
-        </ActionButton>
+        {canRetry(letters) && (
+          <ActionButton isMain run={order('retryAll', 'Retried')}>
+            Retry all
+          </ActionButton>
+        )}
         <ActionButton
-          confirm={`Removes all ${count(cause.count, 'task')} from the dead-letter queue. They stay in the log.`}
-          run={() => runAction('dropAll', target, describeChanges('Dropped'))}
+          confirm={`Removes all ${count(cause.count, 'task')} of ${formatRepositories(letters)} from the dead-letter queue. They stay in the log.`}
+          run={order('dropAll', 'Dropped')}
         >
           Drop all
         </ActionButton>
@@ -98,29 +121,56 @@ function LetterGroup({ cause, letters }: DeadLettersProps & { readonly cause: No
 }
 
 function Letter({ letter, isMain }: { readonly letter: DeadLetter; readonly isMain: boolean }) {
-  const { eventId, slot, attempts, at } = letter;
+  const { eventId, attempts, at } = letter;
   return (
     <>
       <p class="quiet">
         after {count(attempts, 'attempt')}, <Ago at={at} /> · <a href={buildEventHref(eventId)}>view event</a>
       </p>
-      <DeadLetterActions id={eventId} slot={slot} isMain={isMain} />
+      <DeadLetterActions letter={letter} isMain={isMain} />
     </>
   );
 }
 
-export function DeadLetterActions({ isMain, ...target }: { id: string; slot: string; isMain: boolean }) {
+/** The actions of a dead task, as the view of its event describes it. */
+export function DeadTaskActions({
+  eventId,
+  subject,
+  task,
+}: Pick<DeadLetter, 'subject'> & { readonly eventId: string; readonly task: TaskView }) {
+  const { slot, round = 0, isDropped: dropped = false, isFinal } = task;
+  return <DeadLetterActions letter={{ eventId, subject, slot, round, dropped, isFinal }} isMain />;
+}
+
+interface DeadLetterActionsProps {
+  readonly letter: Pick<DeadLetter, 'slot' | 'subject' | 'round' | 'dropped' | 'isFinal'> & {
+    readonly eventId: string;
+  };
+  readonly isMain: boolean;
+}
+
+function DeadLetterActions({ letter, isMain }: DeadLetterActionsProps) {
+  const { eventId: id, slot, subject, dropped, isFinal } = letter;
+  const task = `${slot} of ${subject}`;
+  const order =
+    (name: 'retry' | 'drop', verb: string) =>
+    (_: string, seen = formatLetterState(letter)) =>
+      runAction(name, { id, slot, seen }, `${verb} ${task}.`);
   return (
     <div class="acts">
-      <ActionButton isMain={isMain} run={() => runAction('retry', target, `Retrying ${target.slot}.`)}>
-        Retry
-      </ActionButton>
-      <ActionButton
-        confirm="Removes the task from the dead-letter queue. It stays in the log."
-        run={() => runAction('drop', target, `Dropped ${target.slot}.`)}
-      >
-        Drop
-      </ActionButton>
+      {!isFinal && (
+        <ActionButton isMain={isMain} run={order('retry', 'Retrying')}>
+          Retry
+        </ActionButton>
+      )}
+      {!dropped && (
+        <ActionButton
+          confirm={`Removes the task ${task} from the dead-letter queue. It stays in the log.`}
+          run={order('drop', 'Dropped')}
+        >
+          Drop
+        </ActionButton>
+      )}
     </div>
   );
 }

@@ -1,19 +1,13 @@
 import type { Remedy } from '#protocols/api/operator.ts';
-import { runAction } from '../actions.ts';
-import { ActionButton } from './action-button.tsx';
-import { RetryQueueButton } from './dead-letters.tsx';
+import { isAboutEvents, useQuery } from '../use-query.ts';
+import { DeadTaskActions, RetryQueueButton } from './dead-letters.tsx';
 import { RetryReviewButton } from './review-card.tsx';
+import { Text } from './text.tsx';
 
-/** Buttons for the remedy of a concern. Another node may have sent it, so each asks for confirmation. */
+/** Buttons for the remedy of a concern. Another node may have sent it, so each names its object. */
 export function Remedies({ remedy }: { readonly remedy: Remedy | undefined }) {
   const { action, target } = remedy ?? {};
-  if (action === 'retry-dead-letters') {
-    return (
-      <div class="acts">
-        <RetryQueueButton />
-      </div>
-    );
-  }
+  if (action === 'retry-dead-letters') return <QueueRemedy />;
   if (target === undefined) return null;
   if (action === 'retry-review') {
     return (
@@ -22,21 +16,33 @@ export function Remedies({ remedy }: { readonly remedy: Remedy | undefined }) {
       </div>
     );
   }
-  if (action !== 'resolve-dead-letter') return null;
+  return action === 'resolve-dead-letter' ? <EventRemedy id={target} /> : null;
+}
+
+function QueueRemedy() {
+  const { answer: letters = [] } = useQuery('deadLetters', { limit: 200 });
   return (
     <div class="acts">
-      <ActionButton
-        confirm={`Retries the dead letters of ${target}.`}
-        run={() => runAction('retry', { id: target }, `Retrying ${target}.`)}
-      >
-        Retry
-      </ActionButton>
-      <ActionButton
-        confirm={`Removes the tasks of ${target} from the dead-letter queue. They stay in the log.`}
-        run={() => runAction('drop', { id: target }, `Dropped ${target}.`)}
-      >
-        Drop
-      </ActionButton>
+      <RetryQueueButton letters={letters} />
     </div>
   );
+}
+
+function EventRemedy({ id }: { readonly id: string }) {
+  const { answer: event } = useQuery(
+    'explain',
+    { id },
+    {
+      changes: (message) =>
+        isAboutEvents(message) || (message.type === 'changed' && message.lists.includes('deadLetters')),
+    },
+  );
+  return event?.tasks
+    .filter(({ state, isDropped }) => state === 'dead' && !isDropped)
+    .map((task) => (
+      <div key={task.slot}>
+        <Text>{`${task.slot} · ${event.subject}`}</Text>
+        <DeadTaskActions eventId={event.eventId} subject={event.subject} task={task} />
+      </div>
+    ));
 }

@@ -59,7 +59,7 @@ function Automation({ line }: { readonly line: AutomationLine }) {
           ['Runs on', repositories?.join(', ')],
           ['Service', service],
           ['Next run', schedule?.next && <Due at={schedule.next} />],
-          ['Proposals', pending && <a href={buildHref('waiting')}>{pending} waiting for approval, from all runs</a>],
+          ['Proposals', pending && <a href={buildHref('waiting')}>{describePending(pending, last)}</a>],
           ['Last run', last ? <RunSummary run={last} /> : 'none recently'],
           ['Proposal', last?.proposal && <Link to={last.proposal.url}>{last.proposal.subject}</Link>],
         ]}
@@ -67,6 +67,14 @@ function Automation({ line }: { readonly line: AutomationLine }) {
       {last?.campaign && <CampaignTable eventId={last.eventId} campaign={last.campaign} />}
     </section>
   );
+}
+
+/** The table below shows only the last run. */
+function describePending(pending: number, last: LastRun | undefined): string {
+  const shown =
+    last?.campaign?.rows.filter(({ state, isEdited }) => state === 'waiting-for-approval' || isEdited).length ??
+    pending;
+  return `${pending} waiting for approval${pending > shown ? `, ${pending - shown} of them not in the table below` : ''}`;
 }
 
 function describeTrigger({ schedule, matches, isManual }: AutomationLine): string {

@@ -8,7 +8,7 @@ import { formatCause, formatUnreadFiles, toTaskDisplayState } from '#protocols/w
 import type { Finding, Result } from '#protocols/work/result.ts';
 import { isFinalPhase } from '#protocols/work/run-phase.ts';
 import { AskedQuestions } from '../parts/asked-questions.tsx';
-import { DeadLetterActions } from '../parts/dead-letters.tsx';
+import { DeadTaskActions } from '../parts/dead-letters.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Fix } from '../parts/fix.tsx';
 import { count, formatElapsed, sanitizeText } from '../parts/format.ts';
@@ -23,6 +23,7 @@ import { Ago } from '../parts/time.tsx';
 import { buildHref } from '../router.ts';
 
 interface EventTaskProps {
+  readonly subject: string;
   readonly eventId: string;
   readonly task: TaskView;
   /** Peer id → name. */
@@ -30,7 +31,7 @@ interface EventTaskProps {
 }
 
 /** One task of an event: its candidates, who accepted it, and its outcome. */
-export function EventTask({ eventId, task, names }: EventTaskProps) {
+export function EventTask({ eventId, subject, task, names }: EventTaskProps) {
   const { slot, state, rule, attempts, run, effects, result, dead, fix, waitsFor, awaits } = task;
   const shown = result ?? task.interim;
   const nodeName = (peer: string) => names[peer] ?? `…${peer.slice(-8)}`;
@@ -113,7 +114,7 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
           </p>
         ))}
       </details>
-      <TaskActions eventId={eventId} task={task} />
+      <TaskActions eventId={eventId} subject={subject} task={task} />
     </section>
   );
 }
@@ -178,9 +179,9 @@ function FindingLine({ finding: { severity, title, detail, where, line } }: { re
   );
 }
 
-function TaskActions({ eventId, task }: Pick<EventTaskProps, 'eventId' | 'task'>) {
+function TaskActions({ eventId, subject, task }: Omit<EventTaskProps, 'names'>) {
   const { slot, state, isCancelled, actions, run } = task;
-  const target = { id: eventId, slot };
-  if (state === 'dead' && !isCancelled) return <DeadLetterActions {...target} isMain />;
-  return <SessionActions {...target} actions={actions} hasRun={run !== undefined && !isFinalPhase(run.phase)} />;
+  if (state === 'dead' && !isCancelled) return <DeadTaskActions eventId={eventId} subject={subject} task={task} />;
+  const hasRun = run !== undefined && !isFinalPhase(run.phase);
+  return <SessionActions id={eventId} slot={slot} actions={actions} hasRun={hasRun} />;
 }

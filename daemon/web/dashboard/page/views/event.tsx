@@ -110,7 +110,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
       <h2>{campaign ? 'Repositories' : count(view.tasks.length, 'task')}</h2>
       {campaign && <CampaignTable eventId={eventId} campaign={campaign} />}
       {view.tasks.map((task) => (
-        <EventTask key={task.slot} eventId={eventId} task={task} names={names} />
+        <EventTask key={task.slot} eventId={eventId} subject={subject} task={task} names={names} />
       ))}
       {view.waiting.map(({ general, cluster, reason }) => (
         <section class="card" key={`${general}@${cluster}`}>

@@ -1,5 +1,5 @@
 import { useAction } from '../actions.ts';
-import { signIn, signInProblem, signOut } from '../me.ts';
+import { continueAsViewer, isSigningIn, me, signIn, signInProblem, signOut } from '../me.ts';
 import { CodeText } from '../parts/fix.tsx';
 
 /** Shown to users who are not signed in. */
@@ -10,7 +10,8 @@ export function SignIn() {
     <main class="sign-in">
       <h1>mindmesh</h1>
       <p>
-        Run <code>mindmesh ui</code> on an orchestrator and follow its link, or enter a token.
+        Run <code>mindmesh ui</code> on an orchestrator and follow its link, or enter a token. The demo prints the path
+        of its token when it starts.
       </p>
       <form
         onSubmit={(event) => {
@@ -27,12 +28,30 @@ export function SignIn() {
           Sign in
         </button>
       </form>
+      {me.value && (
+        <p>
+          <button type="button" onClick={continueAsViewer}>
+            Continue as a viewer
+          </button>
+        </p>
+      )}
       {problem && (
         <p role="alert">
           <CodeText>{problem}</CodeText>
         </p>
       )}
     </main>
+  );
+}
+
+export function SignInButton() {
+  const showForm = () => {
+    isSigningIn.value = true;
+  };
+  return (
+    <button type="button" class="plain" onClick={showForm}>
+      Sign in
+    </button>
   );
 }
 

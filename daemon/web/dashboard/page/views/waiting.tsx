@@ -46,11 +46,11 @@ export function Waiting() {
 }
 
 function Approval({ line }: { readonly line: ApprovalLine }) {
-  const { subject, textHash: hash, code = hash, what, url, general, at, eventId } = line;
+  const { subject, textHash: hash, code = hash, revision, what, url, general, at, eventId } = line;
   return (
     <section class="card">
       <h3>
-        <CodeText>{what}</CodeText>
+        <Text>{subject}</Text>: <CodeText>{what}</CodeText>
       </h3>
       <p class="quiet">
         <Link to={url}>{sanitizeText(subject)}</Link>
@@ -69,7 +69,10 @@ function Approval({ line }: { readonly line: ApprovalLine }) {
       <div class="acts">
         <ActionButton
           isMain
-          run={() => runAction('approve', { subject, hash, verdict: 'approved' }, `Approved: ${what}.`)}
+          shown={<ApprovalText {...line} />}
+          run={(_, seen = revision) =>
+            runAction('approve', { subject, hash: code, seen, verdict: 'approved' }, `Approved ${subject}: ${what}.`)
+          }
         >
           Approve
         </ActionButton>
