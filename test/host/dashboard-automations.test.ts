@@ -124,6 +124,7 @@ test('host / dashboard / automations / an approval shows the question and links 
   await confirmTwice('Approve', 400);
   await view.page.getByRole('dialog').getByText(/was denied by bob.*Not now/).waitFor();
   await view.page.getByRole('dialog').getByText(VERSIONS.legacy).waitFor();
+  assert.throws(() => view.checkProblems(), /409.*v1\/approvals/);
   await confirmTwice('Approve anyway', 400);
   await awaitRow(/legacy.*failed/);
   await view.show('Waiting for you');
