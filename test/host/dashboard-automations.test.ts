@@ -122,7 +122,10 @@ test('host / dashboard / automations / an approval shows the question and links 
   // A colleague declines while the dialog is open, and a double click does not overrule them.
   await connect(home).approve({ subject: 'acme/legacy#1', verdict: 'denied', by: 'bob', reason: 'Not now.' });
   await confirmTwice('Approve', 400);
-  await view.page.getByRole('dialog').getByText(/was denied by bob.*Not now/).waitFor();
+  await view.page
+    .getByRole('dialog')
+    .getByText(/was denied by bob.*Not now/)
+    .waitFor();
   await view.page.getByRole('dialog').getByText(VERSIONS.legacy).waitFor();
   assert.throws(() => view.checkProblems(), /409.*v1\/approvals/);
   await confirmTwice('Approve anyway', 400);

@@ -99,7 +99,8 @@ for (const first of ['Approve', 'Deny'] as const) {
       await showLists();
       const click = await aim(second, ada.view.card(heading));
       await actAsBob(first, bob.view.card(heading));
-      const isBuilt = async () => (await client().conversations({ status: 'in_development' })).some(({ id }) => id === subject);
+      const isBuilt = async () =>
+        (await client().conversations({ status: 'in_development' })).some(({ id }) => id === subject);
       if (first === 'Approve') await waitFor('the build', isBuilt);
       await click();
       const anyway = await awaitRefusal(second, new RegExp(`${subject} was ${VERDICTS[first]} by bob`));

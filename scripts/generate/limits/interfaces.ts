@@ -1,3 +1,4 @@
+import { MAX_SEEN_CHARS } from '#protocols/display/seen-state.ts';
 import { ANSWER_WAIT_MS } from '../../../agents/people/awaited-trust.ts';
 import { MAX_ASK_SECONDS } from '../../../daemon/adapters/mcp/tools.ts';
 import { BAN_MS } from '../../../daemon/adapters/mesh/gossip/repair.ts';
@@ -48,6 +49,7 @@ export const INTERFACE_LIMITS: Limits = {
       `${count(DISTRIBUTE_LIMITS.names, 'names')}, of ${characters(DISTRIBUTE_LIMITS.nameChars)} each`,
       'The request fails with `request-invalid`.',
     ],
+    ['`seen` of a decision', characters(MAX_SEEN_CHARS), 'The request fails with `request-invalid`.'],
     ['Connections per port', count(HTTP_LIMITS.connections), 'Further connections are closed.'],
     ['Unread messages of `/v1/live`', size(MAX_BACKLOG_BYTES), 'The client is disconnected.'],
     ['`seconds` of the MCP tool `ask`', duration(MAX_ASK_SECONDS * 1_000), 'The call is rejected.'],
