@@ -1,3 +1,4 @@
+import { omitUndefined } from '#lib/omit-undefined.ts';
 import { MeshError } from '#protocols/errors.ts';
 
 interface Decision {
@@ -19,6 +20,6 @@ export function describeDecision({ by, done, what, reason }: Decision): string {
  * @param current the `seen` with which the person can decide anyway; undefined if nothing is left to decide
  */
 export function stateChangedError(done: string, change: string, current?: string): MeshError {
-  const facts = { done, change, ...(current !== undefined && { current }) };
+  const facts = { done, change, ...omitUndefined({ current }) };
   return new MeshError('state-changed', facts);
 }

@@ -1,7 +1,6 @@
 import { ignoreError } from '#lib/ignore-error.ts';
 import { KeyedMutex } from '#lib/keyed-mutex.ts';
 import { plural } from '#lib/plural.ts';
-import type { DecisionFields } from '#protocols/api/decision.ts';
 import type { Page } from '#protocols/api/page.ts';
 import type { DeadLetter, DeadLetterChange, DeadLetterSelection, DeadLettersQuery } from '#protocols/api/work.ts';
 import { formatSeenLetters, parseSeenLetters } from '#protocols/display/seen-state.ts';
@@ -16,6 +15,7 @@ import {
 } from '#protocols/ids.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
+import type { DecisionFields } from '#protocols/work/decision.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '#roles/ports/store/tables.ts';

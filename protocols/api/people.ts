@@ -3,9 +3,9 @@ import { KindSchema } from '../events/event.ts';
 import { EventIdSchema, IdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ConversationStateSchema, SESSION_ORDERS } from '../records/agent-records.ts';
 import { LessonSchema } from '../records/lesson-record.ts';
+import { decisionFields } from '../work/decision.ts';
 import { RunIdSchema } from '../work/run.ts';
 import { OrderRefusalSchema, SessionActionSchema } from '../work/session-action.ts';
-import { decisionFields } from './decision.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 

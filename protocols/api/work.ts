@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { KindSchema } from '../events/event.ts';
 import { EventIdSchema, IdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { decisionFields } from '../work/decision.ts';
 import { HoldSchema } from '../work/hold.ts';
 import { OfflineHolderSchema } from '../work/offline-holder.ts';
 import { RUN_KINDS, RunIdSchema } from '../work/run.ts';
-import { decisionFields } from './decision.ts';
 import type { Endpoints } from './endpoint.ts';
 import { RouteTestViewSchema } from './operator.ts';
 import { pageFields } from './page.ts';

@@ -6,8 +6,6 @@ import type { DeadLetter } from '../api/work.ts';
 /** Nobody has decided yet. For callers that have no exact state, such as a typed command. */
 export const UNDECIDED = 'open';
 
-export const MAX_SEEN_CHARS = 200;
-
 export function formatLetterState({ round, dropped }: Pick<DeadLetter, 'round' | 'dropped'>): string {
   return `${dropped ? 'dropped' : 'dead'}-${round}`;
 }

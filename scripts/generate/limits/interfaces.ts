@@ -1,4 +1,4 @@
-import { MAX_SEEN_CHARS } from '#protocols/display/seen-state.ts';
+import { MAX_SEEN_CHARS } from '#protocols/work/decision.ts';
 import { ANSWER_WAIT_MS } from '../../../agents/people/awaited-trust.ts';
 import { MAX_ASK_SECONDS } from '../../../daemon/adapters/mcp/tools.ts';
 import { BAN_MS } from '../../../daemon/adapters/mesh/gossip/repair.ts';

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parseJson } from '#lib/json.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
 import { truncate } from '#lib/truncate.ts';
 import { ERRORS, MeshError } from '#protocols/errors.ts';
 
@@ -8,7 +9,7 @@ const ProblemSchema = z.object({
   code: z.string(),
   detail: z.string(),
   fix: z.string(),
-  current: z.string().exactOptional(),
+  current: z.string().optional(),
 });
 
 /** Whether the response comes from a daemon rather than from a proxy in between. */
@@ -20,7 +21,11 @@ export function isProblem(body: string): boolean {
 export function parseErrorResponse(status: number, body: string): MeshError<'daemon-refused'> {
   const problem = ProblemSchema.safeParse(parseJson(body));
   if (problem.success)
-    return new MeshError('daemon-refused', { status, ...problem.data, fix: toCommandFix(problem.data.fix) });
+    return new MeshError('daemon-refused', {
+      status,
+      ...omitUndefined(problem.data),
+      fix: toCommandFix(problem.data.fix),
+    });
   const detail = truncate(body.trim(), 200) || `status ${status} without a body`;
   return new MeshError('daemon-refused', {
     status,

@@ -1,6 +1,6 @@
-import type { DecisionFields } from '#protocols/api/decision.ts';
 import { UNDECIDED } from '#protocols/display/seen-state.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { DecisionFields } from '#protocols/work/decision.ts';
 import { type Args, getString } from '../args.ts';
 import { sanitize } from '../output/sanitize.ts';
 import type { Terminal } from '../terminal.ts';

@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { MAX_SEEN_CHARS } from '../display/seen-state.ts';
+
+export const MAX_SEEN_CHARS = 200;
 
 /** Fields of every request that approves, denies, retries or drops. */
 export const decisionFields = {
