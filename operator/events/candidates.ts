@@ -4,6 +4,7 @@ import { loadStaleKeys } from '#roles/replica/queries/stale-summaries.ts';
 import { loadSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
 import {
   parseLeadingRepository,
+  type RepositoryFilter,
   resolveKnownName,
   resolveKnownSubject,
 } from '#roles/replica/tables/repository-names.ts';
@@ -11,10 +12,14 @@ import { eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { FACETS } from '#roles/replica/tables/summaries.ts';
 import { type KeyedItem, sortAfter } from '../paging.ts';
 
-export type CandidateFilter = Pick<EventsQuery, 'state' | 'subject' | 'repository' | 'kind'>;
+export type CandidateFilter = Pick<EventsQuery, 'state' | 'subject' | 'kind'> & {
+  readonly repository?: RepositoryFilter;
+};
 
 /** Index rows read at a time. */
 const PAGE_SIZE = 64;
+/** Merging the index of more repositories is slower than reading all events. */
+const MAX_INDEXED_REPOSITORIES = 32;
 
 /** Whether `iterateCandidates` can skip events. */
 export function isSelective({ state = 'done', subject, repository, kind }: CandidateFilter): boolean {
@@ -66,7 +71,9 @@ async function listEndedIds(state: string, tables: Tables): Promise<string[]> {
 
 /** Every matching event has one of these facets. */
 function listFacets({ repository, kind }: CandidateFilter, tables: Tables): string[] {
-  const names = repository === undefined ? [] : [repository, resolveKnownName(repository, tables)];
+  const given = [repository ?? []].flat();
+  const names =
+    given.length > MAX_INDEXED_REPOSITORIES ? [] : given.flatMap((name) => [name, resolveKnownName(name, tables)]);
   // An owner's name matches the subjects of all its repositories, but is not indexed.
   if (names.length > 0 && names.every((name) => parseLeadingRepository(name) === name))
     return [...new Set(names.map(FACETS.repository))];

@@ -68,7 +68,12 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
     title: event.data.lentTo?.sealed === undefined ? getEventTitle(event) : '',
     ...describeRequester(event),
     ...(describeCommand(history) ?? describeQuestion(event)),
-    ...omitUndefined({ campaign: facts.campaign, ending: facts.ending, campaignId: getCampaignId(event) }),
+    ...omitUndefined({
+      taskText: readTaskText(event, facts),
+      campaign: facts.campaign,
+      ending: facts.ending,
+      campaignId: getCampaignId(event),
+    }),
     ...(facts.incidentId && { incidentId: facts.incidentId }),
     ...(facts.followUps && { followUps: facts.followUps }),
     ...(event.data.truncated && { truncated: [...event.data.truncated] }),
@@ -109,6 +114,14 @@ function describeQuestion({ causationid, data: { question } }: MeshEvent): Pick<
       ...(parent && causationid && { parent: { eventId: causationid, ...parent } }),
     },
   };
+}
+
+function readTaskText({ data: { run, issue, lentTo } }: MeshEvent, { runs = [] }: ExplainFacts): string | undefined {
+  // Viewers may not read what partners sent.
+  if (lentTo !== undefined) return undefined;
+  const spec = run?.kind === 'code' ? run.spec : undefined;
+  const { title, body } = spec?.issue ?? (runs.length > 0 ? issue : undefined) ?? {};
+  return [title, body, spec?.promptModification].filter(Boolean).join('\n') || undefined;
 }
 
 function describeDecision({ distribution, distributedBy }: EventHistory): Partial<ExplainView> {

@@ -1,9 +1,14 @@
 import type { NamingFields } from '#protocols/api/naming-fields.ts';
+import { createNameMatcher } from '#protocols/display/search.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { toForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
 import { formatNames } from '#roles/policy/format-names.ts';
 import { KEY_SEPARATOR, type Tables } from '#roles/ports/store/tables.ts';
-import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import {
+  type RepositoryFilter,
+  resolveKnownName,
+  resolveKnownSubject,
+} from '#roles/replica/tables/repository-names.ts';
 import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { guessRepository, parseTypedName, type TypedName } from './typed-name.ts';
 
@@ -49,9 +54,28 @@ export class NameResolver {
     return others.length === 0 ? undefined : `Did you mean ${formatNames(others, MAX_NAMED_CANDIDATES)}?`;
   }
 
+  /** Returns the repositories of which a resolved name is a part, unless it is the whole name of one, or of an owner. */
+  async expandRepository(text: string | undefined): Promise<RepositoryFilter> {
+    if (text === undefined || getRow(this.#tables, 'repository_names', text.toLowerCase()) !== undefined) return text;
+    if (await this.#isRepositoryOrOwner(text)) return text;
+    const matches = createNameMatcher(text);
+    // Every repository of a forge has its host, so that counts only if it was typed.
+    const hasHost = text.split('/').length > 2;
+    const names = (await this.#listNames()).filter((name) => matches(hasHost ? name : withoutHost(name)));
+    return names.length > 0 ? names : text;
+  }
+
   async #resolveRepository(text: string): Promise<string> {
-    for (const separator of ['#', '@', '/', KEY_SEPARATOR]) if (await this.#hasEvents(text + separator)) return text;
-    return (await this.find(text))?.repository ?? text;
+    return (await this.#isRepositoryOrOwner(text)) ? text : ((await this.find(text))?.repository ?? text);
+  }
+
+  async #isRepositoryOrOwner(text: string): Promise<boolean> {
+    for (const separator of ['#', '@', '/', KEY_SEPARATOR]) if (await this.#hasEvents(text + separator)) return true;
+    return false;
+  }
+
+  async #listNames(): Promise<string[]> {
+    return (await rangeRows(this.#tables, 'repository_names')).map(([name]) => name);
   }
 
   async #resolveSubject(text: string): Promise<string> {
@@ -112,9 +136,7 @@ export class NameResolver {
   /** Returns one name of each repository that has or had this `owner/name` or `name`, on any forge. */
   async #listCandidates(path: string): Promise<string[]> {
     const end = `/${path.toLowerCase()}`;
-    const names = (await rangeRows(this.#tables, 'repository_names'))
-      .map(([name]) => name)
-      .filter((name) => `/${withoutHost(name)}`.endsWith(end));
+    const names = (await this.#listNames()).filter((name) => `/${withoutHost(name)}`.endsWith(end));
     return [...new Map(names.map((name) => [resolveKnownName(name, this.#tables), name])).values()];
   }
 

@@ -1,13 +1,18 @@
 import type { EventLine, SearchQuery } from '#protocols/api/operator.ts';
 import type { Page } from '#protocols/api/page.ts';
 import { countBySeverity, isRefuted } from '#protocols/display/results-text.ts';
+import { createNameMatcher, parseSearch } from '#protocols/display/search.ts';
 import type { Severity } from '#protocols/events/event.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
-import { parseSubjectSuffix } from '#protocols/repositories/subject-name.ts';
 import { isListedAsKind } from '#protocols/work/thread-command.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
-import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import {
+  createRepositoryMatcher,
+  type RepositoryFilter,
+  resolveKnownSubject,
+} from '#roles/replica/tables/repository-names.ts';
 import { findKeyOfEvent } from '../events/list.ts';
+import { NameResolver } from '../names/name-resolver.ts';
 import { paginate } from '../paging.ts';
 import { withCancellations } from './later-states.ts';
 import type { Summaries } from './summaries.ts';
@@ -17,7 +22,7 @@ export interface SearchParts extends EventHistoryParts {
   readonly summaries: Summaries;
 }
 
-type EventFilter = Omit<SearchQuery, 'limit'>;
+type EventFilter = Omit<SearchQuery, 'limit' | 'repository'> & { readonly repository?: RepositoryFilter };
 
 /** Other queries are plain lists, which hide nothing and read less. */
 export function isSearch({ search, person, severity, since, until, all }: SearchQuery): boolean {
@@ -26,7 +31,8 @@ export function isSearch({ search, person, severity, since, until, all }: Search
 
 export function searchEvents(query: SearchQuery, parts: SearchParts): Promise<Page<EventLine>> {
   return paginate('events', query, async function* (after) {
-    for await (const summary of iterateMatches(query, after || findKeyOfEvent(query.before, parts.tables), parts))
+    const filter = { ...query, repository: await new NameResolver(parts.tables).expandRepository(query.repository) };
+    for await (const summary of iterateMatches(filter, after || findKeyOfEvent(query.before, parts.tables), parts))
       yield [toSortKey(summary), toLineWithOutcomes(withCancellations(summary, parts.tables))] as const;
   });
 }
@@ -62,16 +68,20 @@ export async function* iterateMatches(
     yield* batch.filter(matches);
 }
 
-/** Returns the words and the login of a search, in lower case. */
-export function parseTerms({ search, person }: EventFilter): { words: string[]; person: string | undefined } {
-  return { words: search?.toLowerCase().match(/\S+/g) ?? [], person: person?.trim().replace(/^@/, '').toLowerCase() };
+/** Undefined if the search names no person. */
+export function createPersonMatcher({ person }: EventFilter): ((login?: string) => boolean) | undefined {
+  if (person === undefined) return undefined;
+  const matches = createNameMatcher(person.trim().replace(/^@/, ''));
+  // Few people cause many events.
+  const known = new Map<string, boolean>();
+  return (login) => login !== undefined && known.getOrInsertComputed(login, matches);
 }
 
 function createMatcher(query: EventFilter, { tables, summaries }: SearchParts): (summary: EventSummary) => boolean {
   const { kind, state, repository, severity, until, all } = query;
-  const { words, person } = parseTerms(query);
+  const [terms, isPerson] = [parseSearch(query.search), createPersonMatcher(query)];
   const subject = query.subject === undefined ? undefined : resolveKnownSubject(query.subject, tables);
-  const knownName = repository === undefined ? '' : resolveKnownName(repository, tables);
+  const isInRepository = createRepositoryMatcher(repository, tables);
   return (summary) => {
     const { line, author } = summary;
     return (
@@ -80,12 +90,10 @@ function createMatcher(query: EventFilter, { tables, summaries }: SearchParts): 
       (until === undefined || line.at < until) &&
       (state === undefined || line.state === state) &&
       (subject === undefined || line.subject === subject) &&
-      (person === undefined || line.actor.toLowerCase() === person || author?.toLowerCase() === person) &&
+      (isPerson === undefined || isPerson(line.actor) || isPerson(author)) &&
       (severity === undefined || reachesSeverity(summary, severity)) &&
-      (repository === undefined ||
-        line.repository.toLowerCase() === repository.toLowerCase() ||
-        parseSubjectSuffix(line.subject, knownName) !== undefined) &&
-      summaries.hasWords(summary, words)
+      isInRepository(line) &&
+      summaries.findTerms(summary.text, [line.kind], terms, terms.length).length === terms.length
     );
   };
 }

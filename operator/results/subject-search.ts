@@ -2,16 +2,21 @@ import { findIncidentId } from '#agents/investigate/incidents/members.ts';
 import { loadReviewState, type ReviewStateParts } from '#agents/review/queries/review-state.ts';
 import type { Page } from '#protocols/api/page.ts';
 import type { SubjectLine, SubjectsQuery } from '#protocols/api/results.ts';
+import { parseSearch, type Term } from '#protocols/display/search.ts';
 import type { Severity } from '#protocols/events/event.ts';
 import { isAtLeast, SEVERITIES } from '#protocols/events/event-constants.ts';
 import type { EventId } from '#protocols/ids.ts';
-import { parseSubjectSuffix } from '#protocols/repositories/subject-name.ts';
 import { isQuestionSubject } from '#protocols/work/question.ts';
-import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import {
+  createRepositoryMatcher,
+  type RepositoryFilter,
+  resolveKnownSubject,
+} from '#roles/replica/tables/repository-names.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
+import { NameResolver } from '../names/name-resolver.ts';
 import { paginate } from '../paging.ts';
 import { isForgotten, type ListedLine, withCampaignState, withReportState } from './later-states.ts';
-import { iterateMatches, parseTerms, type SearchParts } from './search.ts';
+import { createPersonMatcher, iterateMatches, type SearchParts } from './search.ts';
 
 export type SubjectSearchParts = SearchParts & ReviewStateParts;
 
@@ -20,7 +25,8 @@ export function searchSubjects(query: SubjectsQuery, parts: SubjectSearchParts):
   const { severity, unfixed, dismissed, status, review, incidents } = query;
   const list = severity !== undefined || unfixed || dismissed || status === 'firing' ? 'severe' : 'all';
   return paginate('subjects', query, async function* (after) {
-    const filters = [matchLine(query, parts), await matchTerms(query, parts), await matchEvent(query, parts)];
+    const filter = { ...query, repository: await new NameResolver(parts.tables).expandRepository(query.repository) };
+    const filters = [matchLine(filter, parts), await matchTerms(filter, parts), await matchEvent(filter, parts)];
     for await (const batch of parts.summaries.lines.scan(list, after)) {
       for (const stored of batch) {
         const listed = withReportState(stored, parts);
@@ -35,6 +41,7 @@ export function searchSubjects(query: SubjectsQuery, parts: SubjectSearchParts):
   });
 }
 
+type SubjectFilter = Omit<SubjectsQuery, 'repository'> & { readonly repository: RepositoryFilter };
 type Filter = (listed: ListedLine) => boolean;
 
 async function belongsToIncident(subject: string, parts: SubjectSearchParts): Promise<boolean> {
@@ -48,11 +55,11 @@ async function isInReviewState(subject: string, state: string, parts: ReviewStat
   );
 }
 
-function matchLine(query: SubjectsQuery, { tables }: SearchParts): Filter {
+function matchLine(query: SubjectFilter, { tables }: SearchParts): Filter {
   const { type, repository, severity, unfixed, dismissed } = query;
   const statuses = query.status?.split(',');
   const subject = query.subject === undefined ? undefined : resolveKnownSubject(query.subject, tables);
-  const knownName = repository === undefined ? '' : resolveKnownName(repository, tables);
+  const isInRepository = createRepositoryMatcher(repository, tables);
   const showsRoutine = hasRoutine(query);
   const reaches = (found: Severity | undefined) => found !== undefined && isAtLeast(found, severity ?? found);
   const wanted = SEVERITIES.filter(reaches);
@@ -65,39 +72,36 @@ function matchLine(query: SubjectsQuery, { tables }: SearchParts): Filter {
     (!dismissed || line.dismissed?.some((each) => reaches(each.severity)) === true) &&
     (severity === undefined || unfixed || dismissed || reaches(standing) || reaches(line.unknownUpTo)) &&
     (repository === undefined ||
-      repositories.includes(repository.toLowerCase()) ||
-      parseSubjectSuffix(line.subject, knownName) !== undefined);
+      ['', ...repositories].some((each) => isInRepository({ repository: each, subject: line.subject })));
 }
 
-function hasRoutine({ all, kind, review }: SubjectsQuery): boolean {
+function hasRoutine({ all, kind, review }: SubjectFilter): boolean {
   return all === true || kind !== undefined || review !== undefined;
 }
 
 /** The person and each of the words may be in another event, or in the line itself. */
-async function matchTerms(query: SubjectsQuery, parts: SearchParts): Promise<Filter> {
-  const { words, person } = parseTerms(query);
-  if (words.length === 0 && person === undefined) return () => true;
-  const { summaries } = parts;
-  const [withPerson, foundWords] = [new Set<string>(), new Map<string, Set<string>>()];
+async function matchTerms(query: SubjectFilter, parts: SearchParts): Promise<Filter> {
+  const [terms, isPerson] = [parseSearch(query.search), createPersonMatcher(query)];
+  if (terms.length === 0 && isPerson === undefined) return () => true;
+  const [withPerson, missing] = [new Set<string>(), new Map<string, readonly Term[]>()];
+  const listMissing = (subject: string, text: string, kinds: readonly string[]) => {
+    const before = missing.get(subject) ?? terms;
+    const found = parts.summaries.findTerms(text, kinds, before);
+    return found.length === 0 ? before : before.filter((term) => !found.includes(term));
+  };
   const scope = { subject: query.subject, repository: query.repository, all: hasRoutine(query) };
-  for await (const summary of iterateMatches(scope, '', parts)) {
-    const { subject, actor } = summary.line;
-    if (actor.toLowerCase() === person) withPerson.add(subject);
-    for (const word of words) {
-      if (foundWords.get(subject)?.has(word) || !summaries.hasWords(summary, [word])) continue;
-      foundWords.getOrInsertComputed(subject, () => new Set()).add(word);
-    }
+  for await (const { line, text } of iterateMatches(scope, '', parts)) {
+    if (isPerson?.(line.actor)) withPerson.add(line.subject);
+    const rest = listMissing(line.subject, text, [line.kind]);
+    if (rest !== terms) missing.set(line.subject, rest);
   }
   return ({ line: { subject, title, author } }) =>
-    (person === undefined || withPerson.has(subject) || author?.toLowerCase() === person) &&
-    summaries.hasWords(
-      { text: `${subject}\n${title}` },
-      words.filter((word) => !foundWords.get(subject)?.has(word)),
-    );
+    (isPerson === undefined || withPerson.has(subject) || isPerson(author)) &&
+    listMissing(subject, `${subject}\n${title}`, []).length === 0;
 }
 
 /** Kind, state and time describe one event, which the subject must have. */
-async function matchEvent(query: SubjectsQuery, parts: SearchParts): Promise<Filter> {
+async function matchEvent(query: SubjectFilter, parts: SearchParts): Promise<Filter> {
   const { kind, state, since, until, subject, repository } = query;
   if ((kind ?? state ?? since ?? until) === undefined) return () => true;
   const subjects = new Set<string>();

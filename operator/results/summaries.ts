@@ -1,9 +1,10 @@
+import { findTerms, type Term } from '#protocols/display/search.ts';
 import { compareText, type EventId } from '#protocols/ids.ts';
 import { isListedAsKind } from '#protocols/work/thread-command.ts';
 import { type BulkTables, newestFirst, tableKey } from '#roles/ports/store/tables.ts';
 import { loadStaleKeys } from '#roles/replica/queries/stale-summaries.ts';
 import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
-import { isInRepository, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import { createRepositoryMatcher, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { eachPage, eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { type CandidateFilter, isSelective, iterateCandidates } from '../events/candidates.ts';
@@ -86,12 +87,14 @@ export class Summaries {
   }
 
   /**
-   * Whether the text of an event has all these words, which are in lower case. The text is masked again, because the
+   * Returns the terms that an event has, or none if they are fewer than `least`. The text is masked again, because the
    * node may know more secrets now, and a search would reveal them letter by letter.
    */
-  hasWords({ text }: Pick<EventSummary, 'text'>, words: readonly string[]): boolean {
-    const areIn = (lower: string) => words.every((word) => lower.includes(word));
-    return words.length === 0 || (areIn(text.toLowerCase()) && areIn(this.#redact(text).toLowerCase()));
+  findTerms(text: string, kinds: readonly string[], terms: readonly Term[], least = 1): readonly Term[] {
+    const found = findTerms(terms, text, kinds);
+    if (found.length === 0 || found.length < least) return [];
+    const masked = this.#redact(text);
+    return masked === text ? found : findTerms(found, masked, kinds);
   }
 
   /**
@@ -156,7 +159,7 @@ export class Summaries {
       (until === undefined || event.at < until) &&
       (kind === undefined || isListedAsKind(event, kind)) &&
       (subject === undefined || event.subject === resolveKnownSubject(subject, this.#tables)) &&
-      (repository === undefined || isInRepository(event, repository, this.#tables))
+      createRepositoryMatcher(repository, this.#tables)(event)
     );
   }
 

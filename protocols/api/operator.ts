@@ -59,13 +59,19 @@ export const EventsQuerySchema = z.object({
 export type EventsQuery = z.input<typeof EventsQuerySchema>;
 /** With any of the added fields, routine events are omitted unless `all` or `kind` is set. */
 export const SearchQuerySchema = EventsQuerySchema.extend({
-  search: z.string().max(200).optional().describe('Words that must all occur in an event or its answers.'),
+  search: z
+    .string()
+    .max(200)
+    .optional()
+    .describe('Words, and phrases in quotes, that must all occur in an event or its answers.'),
   person: z
     .string()
     .trim()
     .max(200)
     .optional()
-    .describe('Login of the actor, or of the author of the pull request or issue.'),
+    .describe(
+      'Part of the login of the actor, or of the author of the pull request or issue. In quotes: the whole login.',
+    ),
   severity: SeveritySchema.optional().describe('Minimum severity of a finding or an alert.'),
   since: z.coerce
     .number()
@@ -531,6 +537,8 @@ export const ExplainViewSchema = z.object({
       parent: z.object({ eventId: IdSchema, slot: SlotIdSchema, cluster: z.string() }).optional(),
     })
     .optional(),
+  /** The whole text of a task for a coding agent. */
+  taskText: z.string().optional(),
   /** Fields that were truncated to their limit. */
   truncated: z.array(z.string()).optional(),
   receivedAt: z.int(),

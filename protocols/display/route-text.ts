@@ -1,8 +1,12 @@
 import { sumBy } from '#lib/sum.ts';
 import type { RouteView } from '../api/operator.ts';
 import { formatSetStamp } from '../definitions/set-stamp.ts';
+import type { READERS } from '../events/event-constants.ts';
 import { findGeneralKind, hasTrait } from '../generals.ts';
+import type { DevelopmentStep, ReviewStep } from '../work/dispatch.ts';
+import { KIND_NAMES } from './kind-names.ts';
 import { formatVariantSetup } from './learning-text.ts';
+import { hasTerms, parseSearch } from './search.ts';
 
 /** Shared by the CLI and the dashboard. */
 
@@ -43,10 +47,12 @@ export type RouteDetail = readonly [label: string, text: string];
 
 export function listDetails(route: RouteView): RouteDetail[] {
   const { except = [], schedule, clusters = schedule?.clusters, file, definitions } = route;
+  const meaning = explainConditions(route);
   const next = schedule?.next && formatTime(schedule.next, schedule.timeZone);
   return [
     ['when', formatTrigger(route)],
     ...except.map((match): RouteDetail => ['except', formatMatch(match)]),
+    ...(meaning === '' ? [] : [['means', meaning] as const]),
     ...(next ? [['next', next] as const] : []),
     ...listReceivers(route).map((text): RouteDetail => ['to', text]),
     ...(clusters ? [['in', clusters.join(', ')] as const] : []),
@@ -69,6 +75,58 @@ function formatMatch(match: RouteView['match']): string {
     key === 'alertLabels' ? `${key}: ${[value].flat().join(', ')}` : `${key}=${[value].flat().join('|')}`,
   );
   return parts.join(' ') || 'always';
+}
+
+/** Explains the conditions whose values are the mesh's own names. */
+function explainConditions({ match, except = [], schedule }: RouteView): string {
+  if (schedule !== undefined) return '';
+  const exceptions = except.map(explainMatch).filter(Boolean);
+  return [explainMatch(match), ...exceptions.map((text) => `except: ${text}`)].filter(Boolean).join('; ');
+}
+
+function explainMatch(match: RouteView['match']): string {
+  const parts = Object.entries(MEANINGS).map(([key, meanings]) =>
+    [match[key] ?? []]
+      .flat()
+      .map((value) => meanings[value] ?? value)
+      .join(', or '),
+  );
+  return parts.filter(Boolean).join(', and ');
+}
+
+const MEANINGS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  kind: Object.fromEntries(Object.entries(KIND_NAMES).map(([kind, names]) => [kind, names.join(' ')])),
+  review: {
+    changed: 'a pull request has something new to review, such as a push',
+    asked: 'a person asks for a review of a pull request',
+    why: 'a person asks why a pull request has no review',
+    over: 'the pull request is already closed or merged',
+    reply: 'the review only holds a reply in a thread',
+    question: 'a person asks a question on a pull request',
+  } satisfies Record<ReviewStep, string>,
+  development: {
+    begins: 'the issue has both the label and an approval',
+    reviewed: "a person comments on the developer's pull request",
+    approved: "a person approves the developer's pull request",
+    fix: 'a person asks for a fix of a pull request',
+    prove: 'proofs of findings are requested',
+    repair: "the developer's pull request needs a repair",
+  } satisfies Record<DevelopmentStep, string>,
+  readers: {
+    people: 'people read the replies',
+    bot: 'only a bot reads the replies',
+    nobody: 'nobody reads the replies, as after a deletion',
+  } satisfies Record<(typeof READERS)[number], string>,
+  ci: { failed: 'a CI run failed' },
+};
+
+/** Returns the routes that have all terms of a search. */
+export function searchRoutes(routes: readonly RouteView[], typed?: string): RouteView[] {
+  const terms = parseSearch(typed);
+  return routes.filter((route) => {
+    const texts = [route.name, ...listDetails(route).map(([, text]) => text)];
+    return hasTerms(terms, texts.join('\n'), [route.match.kind ?? []].flat());
+  });
 }
 
 /** Returns the lines that name the generals of a route: one for each variant. */

@@ -62,7 +62,8 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     await lab.as('alice').push({ branch: by, files: { [`${by}.js`]: 'export const a = 1;\n' }, message: by });
     const number = await lab.as('alice').openPull({ head: by, title: by, body: 'Adds a constant.' });
     await awaitLine('pull-request', `acme/shop#${number}`);
-    await lab.as('alice').merge(number);
+    // The first stays open, so that its page outlives its events.
+    if (number > 1) await lab.as('alice').merge(number);
     await lab.deliveries.idle();
     await awaitRest();
   };
@@ -111,6 +112,8 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     await work('bob');
     await setClock(0);
     await awaitLine('asker', '(unknown)');
+    const hasExpired = async () => (await client().subject({ subject: 'acme/shop#1' })).reviews?.length === 0;
+    await waitFor('the first review to expire', hasExpired, WAIT_MS);
     await restartWith(PRICED.name);
     await work('eve');
     browser = await openBrowser();
@@ -173,7 +176,7 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
       .innerText();
     const cost = view.page.url();
     await view.page.goto(new URL(`results/${encodeURIComponent('acme/shop#1')}`, cost).href);
-    await view.page.getByText(`${amount} for`).waitFor();
+    await view.page.locator('.byline').getByText(`${amount} for`).waitFor();
     await view.page.goto(new URL('cost?hours=24&repository=acme/blog', cost).href);
     await view.page.getByText(/^No model calls for acme\/blog since .* 00:00 UTC\.$/).waitFor();
     assert.equal(await view.page.getByLabel('Range').locator('[aria-current]').innerText(), 'Today');

@@ -36,7 +36,7 @@ const rows = page.locator('main .row');
 const awaitRows = (count: number) => waitFor(`${count} rows`, async () => (await rows.count()) === count);
 const awaitTitle = (title: RegExp) => waitFor(`the title ${title}`, async () => title.test(await page.title()));
 
-test('host / dashboard / navigation / Back restores the rows and the position, the breadcrumb the filters', async () => {
+test('host / dashboard / navigation / Back, the breadcrumb and a reload restore the filters, rows and position', async () => {
   await view.show('Results');
   await page.getByLabel('Search titles').fill('crash');
   await page.getByText(HEBREW).waitFor({ state: 'detached' });
@@ -47,13 +47,19 @@ test('host / dashboard / navigation / Back restores the rows and the position, t
   assert.ok(position > 2_000);
   await rows.last().click();
   await awaitTitle(/^Crash \d+ · mindmesh$/);
+  const awaitPlace = async () => {
+    await awaitRows(ISSUES - titles.length);
+    await waitFor('the position', async () => (await page.evaluate('scrollY')) === position);
+    await awaitTitle(/^Results · mindmesh$/);
+  };
   await page.goBack();
-  await awaitRows(ISSUES - titles.length);
-  await waitFor('the position', async () => (await page.evaluate('scrollY')) === position);
-  await awaitTitle(/^Results · mindmesh$/);
+  await awaitPlace();
 
   await page.goForward();
   await page.locator('article').getByRole('link', { name: 'Results' }).click();
+  await awaitPlace();
+  await page.reload();
+  await awaitPlace();
   assert.equal(await page.getByLabel('Search titles').inputValue(), 'crash');
 });
 

@@ -69,7 +69,10 @@ describe('host / dashboard / routes and questions', { timeout: 600_000 }, () => 
     const own = view.page.locator('.routes li', { hasText: 'watch-alerts' });
     await view.page.getByText(/^\d+ built-in routes matched no event/).click();
     await own.getByText('0 events').waitFor();
-    assert.match(await own.innerText(), /when\s+kind=needs_attention\s+to\s+security-general/);
+    assert.match(
+      await own.innerText(),
+      /when\s+kind=needs_attention\s+means\s+alert or failure that needs attention\s+to\s+security-general/,
+    );
     assert.deepEqual(
       await listNames(),
       (await client().routes()).map(({ name }) => name),

@@ -165,6 +165,9 @@ describe('the dashboard', () => {
     await view.page.getByText('Running', { exact: true }).waitFor();
     await appendFile(join(agents, 'story-agent'), GO);
     await view.page.getByText('+export const rebate').waitFor({ timeout: LONG_MS });
+    const run = view.page.url().split('/').at(-1) ?? '';
+    const printed = await Array.fromAsync(client().runLogs({ run }, AbortSignal.timeout(LONG_MS)));
+    await waitFor('the output of runs logs', async () => (await view.page.locator('pre').first().textContent()) === printed.join(''));
     await view.checkLooks('run');
     await view.show('Work');
     await view.card('Last pull request').getByRole('link', { name: 'acme/shop#' }).waitFor({ timeout: LONG_MS });
@@ -286,6 +289,7 @@ describe('the dashboard', () => {
     await writeFile(join(agents, 'story-agent'), AGENT, { mode: 0o755 });
     await view.press('Schedule');
     await view.page.waitForURL(/events\/run/);
+    await view.page.locator('.prose').getByText('In the README.').waitFor();
     const task = view.card('developer-general');
     await task.getByRole('link', { name: 'mm-' }).waitFor();
     await view.press('Suspend', task);

@@ -81,7 +81,7 @@ export class RunLogs {
       const row = this.#requireRow(run);
       const job = this.#parts.jobs.list()?.find(({ name }) => name === row.begun?.job)?.name;
       if (row.ended !== undefined) {
-        if (streamed === undefined) yield* this.#readSaved(row);
+        if (streamed === undefined) yield* readSavedOutput(row, this.#parts);
         return;
       }
       if (job !== undefined && job !== streamed) {
@@ -126,13 +126,6 @@ export class RunLogs {
     return printed.length === 0 ? [] : this.#parts.redact(printed.join('\n')).split('\n');
   }
 
-  async *#readSaved(row: Row<'runs'>): AsyncGenerator<string> {
-    const output = (await readRecord(row.ended, 'run-ended', this.#parts))?.output;
-    if (output === undefined) return;
-    const text = Buffer.from(await this.#parts.blobs.get(output, row.eventId)).toString();
-    yield* text.replace(/\n$/, '').split('\n');
-  }
-
   #requireRow({ eventId, slot }: TaskId): Row<'runs'> {
     const row = getRow(this.#parts.tables, 'runs', tableKey(eventId, slot));
     if (row === undefined)
@@ -143,4 +136,15 @@ export class RunLogs {
       );
     return row;
   }
+}
+
+/** Yields the lines of an ended run, which every node can read. */
+export async function* readSavedOutput(
+  row: Row<'runs'>,
+  parts: Pick<RunLogsParts, 'journal' | 'blobs'>,
+): AsyncGenerator<string> {
+  const output = (await readRecord(row.ended, 'run-ended', parts))?.output;
+  if (output === undefined) return;
+  const text = Buffer.from(await parts.blobs.get(output, row.eventId)).toString();
+  yield* text.replace(/\n$/, '').split('\n');
 }

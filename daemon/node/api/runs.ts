@@ -1,5 +1,5 @@
 import { formatAgentOutput } from '#agents/runs/controller/readable-output.ts';
-import type { RunLocation } from '#agents/runs/controller/run-logs.ts';
+import { type RunLocation, readSavedOutput } from '#agents/runs/controller/run-logs.ts';
 import { RunService } from '#operator/runs/runs.ts';
 import type { Handlers } from '#protocols/api/endpoint.ts';
 import type { RUN_ENDPOINTS } from '#protocols/api/run.ts';
@@ -36,10 +36,11 @@ export function composeRunsApi(
     runLogs: async ({ run, follow = false, raw = false }, signal) => {
       const row = await service.find(run);
       const what = `the log of ${deriveRunId(row.eventId, row.slot)}`;
-      if (host === undefined) throw new MeshError('run-elsewhere', { what, where: ORCHESTRATOR });
-      const other = host.logs.findRemoteLocation(row);
+      if (host === undefined && row.ended === undefined)
+        throw new MeshError('run-elsewhere', { what, where: ORCHESTRATOR });
+      const other = host?.logs.findRemoteLocation(row);
       if (other !== undefined) throw new MeshError('run-elsewhere', { what, where: describeLocation(other, roster) });
-      const lines = host.logs.read(row, { follow, signal });
+      const lines = host?.logs.read(row, { follow, signal }) ?? readSavedOutput(row, { journal, blobs });
       return raw ? lines : formatAgentOutput(lines, redact);
     },
     runOutput: (query) => service.readOutput(query),

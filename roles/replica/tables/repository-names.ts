@@ -106,3 +106,22 @@ export function isInRepository(
   const known = resolveKnownName(name, tables);
   return parseSubjectSuffix(item.subject ?? resolveKnownName(item.repository, tables), known) !== undefined;
 }
+
+/** The name of a repository or an owner, or the names of several repositories. Undefined: all. */
+export type RepositoryFilter = string | readonly string[] | undefined;
+
+/** Like `isInRepository`, for many items. */
+export function createRepositoryMatcher(
+  filter: RepositoryFilter,
+  tables: TableReader,
+): (item: { readonly repository: string; readonly subject: string }) => boolean {
+  if (filter === undefined) return () => true;
+  const names = new Set([filter].flat().map((name) => name.toLowerCase()));
+  const known = new Set([filter].flat().map((name) => resolveKnownName(name, tables)));
+  const [only] = known.size === 1 ? known : [];
+  return ({ repository, subject }) =>
+    names.has(repository.toLowerCase()) ||
+    (only === undefined
+      ? known.has(parseLeadingRepository(subject) ?? '')
+      : parseSubjectSuffix(subject, only) !== undefined);
+}

@@ -163,6 +163,9 @@ test('journey / review / the overview shows what reviews and fixes cost, and kee
   assert.equal(await dashboard.card(FINDING.title).locator('.state').innerText(), 'open');
   await dashboard.checkLooks('pull-request-merged');
 
+  await page.goto(page.url().replace(/\/ui\/.*/, '/ui/cost?by=repository&repository=acme/shop'));
+  await page.getByRole('row', { name: `${REPOSITORY} no price` }).waitFor();
+
   await dashboard.show('Repositories');
   await merged.waitFor();
   await dashboard.checkLooks('repositories-findings');

@@ -31,7 +31,7 @@ export function buildEventHref(id: string): string {
   return buildHref('events', id, { view: 'event' });
 }
 
-/** Returns the URL of a list with the filters that it had last. */
+/** Returns the URL of a list with the filters that it had last. A link with `rel="up"` also restores its place. */
 export function buildReturnHref(view: string): string {
   return [...visits.keys()].findLast((href) => new URL(href).pathname === buildHref(view)) ?? buildHref(view);
 }
@@ -41,9 +41,10 @@ function showUrl(isReturn = false): void {
   currentUrl.value = location.href;
 }
 
-export function navigate(href: string): void {
+/** @param isReturn restores the rows and the position with which the user left that URL */
+export function navigate(href: string, isReturn = false): void {
   history.pushState(null, '', href);
-  showUrl();
+  showUrl(isReturn);
   scrollTo(0, 0);
 }
 
@@ -62,7 +63,8 @@ export function setFilters(changes: Readonly<Record<string, string>>): void {
 export function interceptLinks(): void {
   // The browser would restore the position before the data has loaded.
   history.scrollRestoration = 'manual';
-  showUrl();
+  const [load] = performance.getEntriesByType('navigation');
+  showUrl(load instanceof PerformanceNavigationTiming && load.type !== 'navigate');
   addEventListener('popstate', () => showUrl(true));
   document.addEventListener('click', (event) => {
     const link = event.target instanceof Element ? event.target.closest('a') : null;
@@ -70,6 +72,6 @@ export function interceptLinks(): void {
     if (link === null || !isPlain || link.target !== '' || !link.pathname.startsWith(BASE)) return;
     if (link.origin !== location.origin) return;
     event.preventDefault();
-    navigate(link.href);
+    navigate(link.href, link.rel === 'up');
   });
 }

@@ -49,11 +49,11 @@ export function useQuery<N extends EndpointName>(
   // The request is a new object on each render, so its JSON is compared.
   const key = JSON.stringify([name, request, when]);
   const [loaded, setLoaded] = useState<{ key: string; query: QueryState<ApiResponse<N>> }>({ key, query: {} });
-  const [wanted, setWanted] = useState({ key, pages: visit.pages.get(name) ?? 1 });
+  const [wanted, setWanted] = useState({ key, pages: visit.pages[name] ?? 1 });
   const pages = wanted.key === key ? wanted.pages : 1;
   useEffect(() => {
     if (!when) return undefined;
-    if (pages > 1) visit.pages.set(name, pages);
+    if (pages > 1) visit.pages[name] = pages;
     const controller = new AbortController();
     let state: 'idle' | 'busy' | 'due' = 'idle';
     let retry: ReturnType<typeof setTimeout> | undefined;

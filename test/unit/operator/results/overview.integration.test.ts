@@ -1,3 +1,4 @@
+import { loadSubjectCost } from '../../../../operator/results/subject-cost.ts';
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { SUMMARY_SLOT } from '../../../../agents/review/queries/history.ts';
@@ -276,4 +277,18 @@ test('overview / around midnight, it has the sum of every grouping of usage, or 
       );
     }
   }
+});
+
+test('subject cost / an issue whose first event is not stored says since when it is counted', async (t) => {
+  const { append, parts } = await open(t);
+  const about = (kind: 'issue_opened' | 'issue_commented') => ({ isReview: false, event: { kind } });
+  await append(...work(1, { [SECURITY]: READ }, about('issue_opened')), pay(1, 1));
+  await append(...work(2, { [SECURITY]: READ }, about('issue_commented')), pay(2, 2));
+  const read = async (...numbers: number[]) => {
+    const stored = await parts.summaries.getAll(numbers.map(eventId));
+    const subject = { subject: 'acme/app#7', isPullRequest: false, work: stored, read: [], now: AT };
+    const { nanoUsd, since } = await loadSubjectCost(subject, parts.tables);
+    return [nanoUsd, since];
+  };
+  assert.deepEqual([await read(1, 2), await read(2)], [[3, undefined], [2, AT + 2]]);
 });

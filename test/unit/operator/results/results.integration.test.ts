@@ -39,6 +39,39 @@ test('results / a search sees late events and later answers', async (t) => {
   assert.deepEqual(all, numbers.map(eventId));
 });
 
+test('results / events and subjects are found as people type', async (t) => {
+  const parts = await open(t);
+  const events = [
+    ['acme/billing', 'Bob.Smith', 'SQL injection in the café'],
+    ['acme/bills', 'bob', 'Injection of SQL'],
+    ['acme/shop', 'alice', 'A voucher'],
+    ['acme/shop-docs', 'alice', 'A manual'],
+  ] as const;
+  for (const [at, [repository, actor, title]] of events.entries()) {
+    const data = { ...pullRequestEvent({ title }).data, repositoryId: at + 1 };
+    await parts.append(eventRecord(at + 1, {}, { repository, subject: `${repository}#7`, actor, data }));
+  }
+  for (const [query, expected] of [
+    [{ search: '"sql injection"' }, [1]],
+    [{ search: 'sql injection' }, [2, 1]],
+    [{ search: 'cafe' }, [1]],
+    [{ search: 'pull request voucher' }, [3]],
+    [{ person: 'bob' }, [2, 1]],
+    [{ person: '"bob"' }, [2]],
+    [{ repository: 'acme/bil' }, [2, 1]],
+    [{ repository: 'acme/billi' }, [1]],
+    [{ repository: 'acme/shop' }, [3]],
+    [{ repository: 'acme/web' }, []],
+  ] as const) {
+    const subjects = (await searchSubjects({ limit: 10, ...query }, parts)).items.map(({ subject }) => subject);
+    assert.deepEqual(
+      [await parts.find('', query), subjects],
+      [expected.map(eventId), expected.map((number) => `${events[number - 1]?.[0]}#7`)],
+      JSON.stringify(query),
+    );
+  }
+});
+
 test('results / pages of subjects name each once', async (t) => {
   const parts = await open(t);
   await parts.append(

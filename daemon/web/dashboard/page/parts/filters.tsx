@@ -1,22 +1,30 @@
+import { hasTerms, parseSearch } from '#protocols/display/search.ts';
 import { route, setFilters } from '../router.ts';
 
 interface SearchProps {
   readonly label: string;
   /** Name of the query parameter. */
   readonly name?: string;
+  readonly class?: string;
 }
 
 /** A text field bound to a query parameter. The / key focuses the first one. */
-export function Search({ label, name = 'q' }: SearchProps) {
+export function Search({ label, name = 'q', class: className }: SearchProps) {
   return (
     <input
       type="search"
+      class={className}
       aria-label={label}
       placeholder={label}
       value={route.value.query[name] ?? ''}
       onInput={({ currentTarget }) => setFilters({ [name]: currentTarget.value })}
     />
   );
+}
+
+/** Whether the texts have all terms of the search in the URL. */
+export function matchesSearch(...texts: readonly string[]): boolean {
+  return hasTerms(parseSearch(route.value.query.q), texts.join('\n'));
 }
 
 interface ChoiceProps {

@@ -12,7 +12,10 @@ export function Heading({ parent, place, title }: HeadingProps) {
   return (
     <>
       <p class="quiet">
-        <a href={buildReturnHref(parent.toLowerCase())}>{parent}</a> / <Text>{place}</Text>
+        <a rel="up" href={buildReturnHref(parent.toLowerCase())}>
+          {parent}
+        </a>{' '}
+        / <Text>{place}</Text>
       </p>
       <h1>
         <Text>{title}</Text>

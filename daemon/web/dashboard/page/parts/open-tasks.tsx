@@ -3,6 +3,7 @@ import { buildEventHref } from '../router.ts';
 import { useQuery } from '../use-query.ts';
 import { count } from './format.ts';
 import { LongList } from './long-list.tsx';
+import { Name } from './name.tsx';
 import { OfflineNote } from './offline-note.tsx';
 import { Empty, QueryResult } from './query-result.tsx';
 import { State } from './state.tsx';
@@ -35,11 +36,12 @@ function renderTaskRow(line: TaskLine) {
   const { eventId, slot, subject, state, hold, since, nodeName, note, offline, nextAttemptAt } = line;
   return (
     <a class="row" href={buildEventHref(eventId)}>
-      <span class="title">
-        {slot} · <Text>{subject}</Text>
+      <span class="title named">
+        <Name>{subject}</Name>
       </span>
       <State is={hold ?? state} />
       <span class="about">
+        {slot} ·{' '}
         {offline ? (
           <OfflineNote holder={offline} />
         ) : (

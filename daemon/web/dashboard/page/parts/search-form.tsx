@@ -25,8 +25,10 @@ export function SearchForm({ children, switches }: SearchFormProps) {
   const { view, query } = route.value;
   const { q = '', repository = '', person = '', severity = '', hours = '', all = '' } = query;
   const shared = { q, repository, person, severity, hours, all };
+  const [isFolded, setFolded] = useState(true);
+  const active = Object.keys(query).filter((name) => name !== 'q').length;
   return (
-    <search>
+    <search class={isFolded ? 'folded' : undefined}>
       <h1>Results</h1>
       <nav class="tabs" aria-label="Kinds of results">
         {Object.entries(TABS).map(([name, title]) => (
@@ -37,10 +39,14 @@ export function SearchForm({ children, switches }: SearchFormProps) {
       </nav>
       <div class="filters">
         <Search label="Search titles, texts and findings" />
-        <Search label="Repository" name="repository" />
-        <Search label="Person" name="person" />
+        {/* On a phone, the filters would fill the screen. */}
+        <button type="button" class="filters-toggle" aria-expanded={!isFolded} onClick={() => setFolded(!isFolded)}>
+          Filters{active > 0 && ` (${active})`}
+        </button>
+        <Search label="Repository" name="repository" class="optional" />
+        <Search label="Person" name="person" class="optional" />
       </div>
-      <div class="filters">
+      <div class="filters optional">
         {children}
         <Choice
           label="Any severity"

@@ -124,7 +124,7 @@ function Usage({ by, usage }: UsageProps) {
       >
         {lines.map((line) => (
           <tr key={line.name}>
-            <td>
+            <td class="long">
               <Text>{formatUsageName(line.name)}</Text>
             </td>
             <td class="number">{formatUsageCost(line, formatDollars)}</td>

@@ -18,6 +18,7 @@ import { QueryResult } from '../parts/query-result.tsx';
 import { Redirect } from '../parts/redirect.tsx';
 import { ReviewCard } from '../parts/review-card.tsx';
 import { State } from '../parts/state.tsx';
+import { TaskText } from '../parts/task-text.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { buildEventHref, buildHref, buildReturnHref, navigate, route } from '../router.ts';
@@ -71,7 +72,10 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
   return (
     <article>
       <p class="quiet">
-        <a href={buildReturnHref('events')}>Events</a> / <code>{eventId}</code>
+        <a rel="up" href={buildReturnHref('events')}>
+          Events
+        </a>{' '}
+        / <code>{eventId}</code>
       </p>
       <h1>
         <Text>{(title !== view.type && title) || subject}</Text>{' '}
@@ -106,6 +110,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
         </ActionButton>
       </div>
       <NotAsked reasons={view.question?.notAsked} />
+      <TaskText text={view.taskText} />
       {view.review && <ReviewCard review={view.review} />}
       <h2>{campaign ? 'Repositories' : count(view.tasks.length, 'task')}</h2>
       {campaign && <CampaignTable eventId={eventId} campaign={campaign} />}

@@ -9,14 +9,14 @@ import {
 } from '#protocols/display/repository-text.ts';
 import { SERIOUS_PLACES } from '#protocols/display/statuses.ts';
 import { ConcernCard } from '../parts/concern-card.tsx';
-import { Search } from '../parts/filters.tsx';
+import { matchesSearch, Search } from '../parts/filters.tsx';
 import { count } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { SERIOUS } from '../parts/severity.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { buildHref, route } from '../router.ts';
+import { buildHref } from '../router.ts';
 import { SCANNING, useQuery } from '../use-query.ts';
 import './repositories.css';
 
@@ -47,15 +47,14 @@ function RepositoryList({ view: { repositories, unnamed, cut } }: { readonly vie
         Connect one with <code>mindmesh init</code>. A repository with only a webhook appears with its first delivery.
       </Empty>
     );
-  const wanted = (route.value.query.q ?? '').trim().toLowerCase();
-  const shown = repositories.filter(({ name }) => name.toLowerCase().includes(wanted));
+  const shown = repositories.filter(({ name }) => matchesSearch(name));
   const hasProblem = (line: RepositoryLine) => Number(findRepositoryProblem(line) !== undefined);
   return (
     <>
       <search class="filters">
         <Search label="Filter by name" />
       </search>
-      {shown.length === 0 && wanted !== '' && <Empty title="No matching repositories." />}
+      {shown.length === 0 && repositories.length > 0 && <Empty title="No matching repositories." />}
       <ul class="repositories">
         {shown
           .toSorted((a, b) => hasProblem(b) - hasProblem(a))

@@ -1,13 +1,20 @@
 import type { RouteView } from '#protocols/api/operator.ts';
-import { groupRoutes, listDetails, listIntroduction, selectRoutesTo } from '#protocols/display/route-text.ts';
+import {
+  groupRoutes,
+  listDetails,
+  listIntroduction,
+  searchRoutes,
+  selectRoutesTo,
+} from '#protocols/display/route-text.ts';
 import { ConcernCard } from '../parts/concern-card.tsx';
 import { Facts } from '../parts/facts.tsx';
 import { Search } from '../parts/filters.tsx';
 import { count } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { Text } from '../parts/text.tsx';
+import { route as pageRoute } from '../router.ts';
 import { type QueryOptions, SCANNING, useQuery } from '../use-query.ts';
-import { MeshHead, matchesSearch } from './mesh/mesh-head.tsx';
+import { MeshHead } from './mesh/mesh-head.tsx';
 import './routes.css';
 
 /** Applied definitions change the routes without a message. */
@@ -23,7 +30,7 @@ export function Routes() {
       </div>
       <QueryResult asked={useQuery('routing', undefined, LIVE)}>
         {({ routes, concerns }) => {
-          const found = routes.filter((each) => matchesSearch(each.name, ...listDetails(each).map(([, text]) => text)));
+          const found = searchRoutes(routes, pageRoute.value.query.q);
           const { file = [], applied = [], default: builtIn = [] } = groupRoutes(found);
           // In full, the built-in routes fill several screens.
           const unused = found.length < routes.length ? [] : builtIn.filter(({ matched }) => matched === 0);

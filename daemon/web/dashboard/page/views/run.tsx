@@ -8,6 +8,7 @@ import { count, formatDollars, sanitizeText } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { SessionActions } from '../parts/session-actions.tsx';
 import { State } from '../parts/state.tsx';
+import { TaskText } from '../parts/task-text.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { buildHref } from '../router.ts';
@@ -34,8 +35,8 @@ function RunDetails({ run: line }: { readonly run: RunLine }) {
   const { run, kind, repository, branches, phase, since, cluster, attempt, message, usage, eventId, slot } = line;
   const isFinished = isFinalPhase(phase);
   const isCancelled = phase === 'Cancelled';
-  const { answer: event } = useQuery('explain', { id: eventId }, { changes: isAboutEvents, when: !isFinished });
-  const actions = event?.tasks.find((task) => task.slot === slot)?.actions;
+  const { answer: event } = useQuery('explain', { id: eventId }, { changes: isAboutEvents });
+  const actions = isFinished ? undefined : event?.tasks.find((task) => task.slot === slot)?.actions;
   return (
     <article>
       <p class="quiet">
@@ -65,11 +66,12 @@ function RunDetails({ run: line }: { readonly run: RunLine }) {
         ]}
       />
       <SessionActions id={eventId} slot={slot} actions={actions} hasRun />
+      <TaskText text={event?.taskText} />
       <h2>Output</h2>
       {isCancelled ? (
         <p class="quiet">The output of a cancelled run is not kept.</p>
       ) : (
-        <Output path={isFinished ? `/v1/runs/output?run=${run}` : `/v1/runs/logs?run=${run}&follow=true`} />
+        <Output path={`/v1/runs/logs?run=${run}&follow=${!isFinished}`} />
       )}
       {isFinished && !isCancelled && (
         <>
@@ -111,10 +113,17 @@ function Output({ path, isPatch = false }: { readonly path: string; readonly isP
   if (problem !== '') return <p class="quiet">{problem}</p>;
   if (text === '') return <p class="quiet">No output yet.</p>;
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable
-    <pre ref={box} tabIndex={0}>
-      {isPatch ? sanitizeText(text).split('\n').map(renderPatchLine) : sanitizeText(text)}
-    </pre>
+    <>
+      {text.length === MAX_OUTPUT_CHARACTERS && (
+        <p class="quiet">
+          Only the end is shown. Run <code>mindmesh runs {isPatch ? 'output --patch' : 'logs'}</code> to see everything.
+        </p>
+      )}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be focusable */}
+      <pre ref={box} tabIndex={0}>
+        {isPatch ? sanitizeText(text).split('\n').map(renderPatchLine) : sanitizeText(text)}
+      </pre>
+    </>
   );
 }
 

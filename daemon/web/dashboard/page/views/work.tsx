@@ -5,6 +5,7 @@ import { formatUsageCost } from '#protocols/display/usage-text.ts';
 import { count, formatDollars } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 import { LongList } from '../parts/long-list.tsx';
+import { Name } from '../parts/name.tsx';
 import { OpenTasks } from '../parts/open-tasks.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { State } from '../parts/state.tsx';
@@ -81,12 +82,12 @@ function renderSessionRow({ eventId, slot, subject, state, since, step, turn, no
   const progress = step === undefined ? 'just started' : `${count(turn ?? 0, 'step')} done, next: ${step}`;
   return (
     <a class="row" href={buildHref('sessions', `${eventId} ${slot}`)}>
-      <span class="title">
-        {slot} · <Text>{subject}</Text>
+      <span class="title named">
+        <Name>{subject}</Name>
       </span>
       <State is={state} />
       <span class="about">
-        {progress}
+        {slot} · {progress}
         {nodeName && ` · on ${nodeName}`}
       </span>
       <Ago at={since} />
@@ -112,12 +113,12 @@ function Runs() {
 function renderRunRow({ run, kind, repository, branches, phase, since, cluster, message, usage }: RunLine) {
   return (
     <a class="row" href={buildHref('runs', run)}>
-      <span class="title">
-        {kind} · <Text>{repository}</Text>
+      <span class="title named">
+        <Name>{repository}</Name>
       </span>
       <State is={phase} />
       <span class="about">
-        <Text>{message ?? branches.join(', ')}</Text> · {cluster}
+        {kind} · <Text>{message ?? branches.join(', ')}</Text> · {cluster}
         {usage && ` · ${formatUsageCost(usage, formatDollars)}`}
       </span>
       <Ago at={since} />

@@ -20,9 +20,3 @@ export function MeshHead() {
     </>
   );
 }
-
-/** Whether one of the texts contains the search in the URL. */
-export function matchesSearch(...texts: readonly string[]): boolean {
-  const search = (route.value.query.q ?? '').trim().toLowerCase();
-  return texts.some((text) => text.toLowerCase().includes(search));
-}

@@ -1,11 +1,11 @@
 import type { PeerView } from '#protocols/api/operator.ts';
-import { Search } from '../../parts/filters.tsx';
+import { matchesSearch, Search } from '../../parts/filters.tsx';
 import { count } from '../../parts/format.ts';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { route } from '../../router.ts';
 import { useQuery } from '../../use-query.ts';
 import { Generals } from './generals.tsx';
-import { MeshHead, matchesSearch } from './mesh-head.tsx';
+import { MeshHead } from './mesh-head.tsx';
 import { getPeerState, POLLED } from './peers.ts';
 import { Topology } from './topology.tsx';
 

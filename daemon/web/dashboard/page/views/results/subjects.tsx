@@ -4,6 +4,7 @@ import { SUBJECT_STATUSES } from '#protocols/display/statuses.ts';
 import type { ApiRequest } from '../../api.ts';
 import { Choice, Switch } from '../../parts/filters.tsx';
 import { count } from '../../parts/format.ts';
+import { Name } from '../../parts/name.tsx';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { SearchForm, useSearchRequest } from '../../parts/search-form.tsx';
 import { SeverityTag, WorstFindings } from '../../parts/severity.tsx';
@@ -94,9 +95,7 @@ function About({ line }: { readonly line: SubjectLine }) {
   return (
     <span class="about named">
       {kind && <Text>{`${kind}${author ? ` by ${author}` : ''} · `}</Text>}
-      <span class="name">
-        <Text>{subject}</Text>
-      </span>
+      <Name>{subject}</Name>
     </span>
   );
 }
