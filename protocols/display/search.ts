@@ -2,7 +2,6 @@ import { KIND_NAMES } from './kind-names.ts';
 
 /** How every search matches what people type. Shared by the node and the dashboard. Loads no schema. */
 
-const NON_ASCII = /\P{ASCII}/u;
 /** Only the accents of Latin, Greek and Cyrillic. In other scripts, marks are vowels or make another letter. */
 const FOLDED = /[\u0300-\u036fßæœøłđıς‘’]/g;
 const PLAIN: Readonly<Record<string, string>> = {
@@ -17,26 +16,54 @@ const PLAIN: Readonly<Record<string, string>> = {
   '‘': "'",
   '’': "'",
 };
+const ACCENTS = '[\\u0300-\\u036f]*';
 const QUOTES = /["“”„«»]|(?<!\S)'|'(?!\S)/;
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['pr', 'pull request'],
   ['prs', 'pull request'],
 ]);
 
+/** Code points of the letters with accents, and of typographic apostrophes. */
+const VARIANT_RANGES = [
+  [0xc0, 0x52f],
+  [0x1e00, 0x2019],
+] as const;
+let variants: ReadonlyMap<string, readonly string[]> | undefined;
+
 /** Removes case and accents. */
 function fold(text: string): string {
-  if (!NON_ASCII.test(text)) return text.toLowerCase();
   return text
-    .normalize('NFKD')
     .toLowerCase()
-    .replace(FOLDED, (found) => PLAIN[found] ?? '');
+    .normalize('NFD')
+    .replace(FOLDED, (found) => PLAIN[found] ?? '')
+    .normalize();
+}
+
+/** Returns the characters that are folded to a letter or a pair, such as `ß` for `ss`. */
+function listVariants(plain: string): string {
+  variants ??= Map.groupBy(
+    VARIANT_RANGES.flatMap(([from, to]) =>
+      Array.from({ length: to - from + 1 }, (_, at) => String.fromCharCode(from + at)),
+    ),
+    fold,
+  );
+  return variants.get(plain)?.join('') ?? '';
+}
+
+/** Returns a pattern for every spelling of a folded word. Folding each stored text instead would slow down a search. */
+function toPattern(word: string): string {
+  const spell = (letter: string) => `[${RegExp.escape(letter)}${listVariants(letter)}]`;
+  const parts = (word.match(/ss|ae|oe|./gs) ?? []).map((part) =>
+    part.length === 1 ? spell(part) : `(?:${Array.from(part, spell).join(ACCENTS)}|[${listVariants(part)}])`,
+  );
+  return parts.join(ACCENTS);
 }
 
 /** A word, or a phrase in quotes. */
 export interface Term {
   /** The kinds of events that it names, as `opened` does in `issue opened`. */
   readonly kinds: ReadonlySet<string>;
-  isIn(folded: string): boolean;
+  readonly pattern: RegExp;
 }
 
 export function parseSearch(typed = ''): Term[] {
@@ -54,11 +81,9 @@ export function parseSearch(typed = ''): Term[] {
   return phrases.map((phrase) => {
     const own = listWords(phrase);
     const kinds = named.filter(({ words }) => own.every((each) => words.some((word) => isFormOf(each, word))));
-    const pattern = new RegExp(phrase.map(RegExp.escape).join('\\s+'));
-    const [first = ''] = phrase;
     return {
       kinds: new Set(kinds.map(({ kind }) => kind)),
-      isIn: (folded) => folded.includes(first) && (phrase.length === 1 || pattern.test(folded)),
+      pattern: new RegExp(phrase.map(toPattern).join(`${ACCENTS}\\s+`), 'i'),
     };
   });
 }
@@ -73,9 +98,7 @@ function isFormOf(typed: string, word: string): boolean {
 
 /** Returns the terms that occur in a text, or name one of the kinds. */
 export function findTerms(terms: readonly Term[], text: string, kinds: readonly string[] = []): Term[] {
-  if (terms.length === 0) return [];
-  const folded = fold(text);
-  return terms.filter((term) => term.isIn(folded) || kinds.some((kind) => term.kinds.has(kind)));
+  return terms.filter((term) => term.pattern.test(text) || kinds.some((kind) => term.kinds.has(kind)));
 }
 
 export function hasTerms(terms: readonly Term[], text: string, kinds?: readonly string[]): boolean {

@@ -37,7 +37,10 @@ const example = Object(
   exampleWebhooks().find(({ event, payload }) => event === 'issues' && Object(payload).action === 'opened')?.payload,
 );
 const openIssue = (number: number, title: string) => {
-  const [issue, repository] = [{ ...example.issue, id: number, number, title }, { ...example.repository, full_name: REPOSITORY }];
+  const [issue, repository] = [
+    { ...example.issue, id: number, number, title },
+    { ...example.repository, full_name: REPOSITORY },
+  ];
   return postWebhook(mesh.url(NODE), mesh.secret, { event: 'issues', payload: { ...example, issue, repository } });
 };
 const browser = await openBrowser();

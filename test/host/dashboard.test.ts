@@ -167,7 +167,10 @@ describe('the dashboard', () => {
     await view.page.getByText('+export const rebate').waitFor({ timeout: LONG_MS });
     const run = view.page.url().split('/').at(-1) ?? '';
     const printed = await Array.fromAsync(client().runLogs({ run }, AbortSignal.timeout(LONG_MS)));
-    await waitFor('the output of runs logs', async () => (await view.page.locator('pre').first().textContent()) === printed.join(''));
+    await waitFor(
+      'the output of runs logs',
+      async () => (await view.page.locator('pre').first().textContent()) === printed.join(''),
+    );
     await view.checkLooks('run');
     await view.show('Work');
     await view.card('Last pull request').getByRole('link', { name: 'acme/shop#' }).waitFor({ timeout: LONG_MS });

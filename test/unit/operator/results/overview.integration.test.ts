@@ -1,8 +1,8 @@
-import { loadSubjectCost } from '../../../../operator/results/subject-cost.ts';
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { SUMMARY_SLOT } from '../../../../agents/review/queries/history.ts';
 import { loadOverview } from '../../../../operator/results/overview.ts';
+import { loadSubjectCost } from '../../../../operator/results/subject-cost.ts';
 import { Summaries } from '../../../../operator/results/summaries.ts';
 import { loadUsageView } from '../../../../operator/views/usage-view.ts';
 import type { OverviewQuery, SubjectFinding } from '../../../../protocols/api/results.ts';
@@ -290,5 +290,11 @@ test('subject cost / an issue whose first event is not stored says since when it
     const { nanoUsd, since } = await loadSubjectCost(subject, parts.tables);
     return [nanoUsd, since];
   };
-  assert.deepEqual([await read(1, 2), await read(2)], [[3, undefined], [2, AT + 2]]);
+  assert.deepEqual(
+    [await read(1, 2), await read(2)],
+    [
+      [3, undefined],
+      [2, AT + 2],
+    ],
+  );
 });

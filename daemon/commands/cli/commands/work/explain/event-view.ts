@@ -72,7 +72,10 @@ function renderEvent(view: ExplainViewWithText, display: Display): string {
     ...optionalRow('asked by', formatParent(view)),
     ...optionalRow('question', view.question?.text === view.title ? undefined : view.question?.text),
     ...(view.question?.notAsked ?? []).map((reason): [string, string] => ['not asked', reason]),
-    ...(view.taskText === view.title ? [] : (view.taskText?.split('\n') ?? [])).map((line): [string, string] => ['task', line]),
+    ...(view.taskText === view.title ? [] : (view.taskText?.split('\n') ?? [])).map((line): [string, string] => [
+      'task',
+      line,
+    ]),
     ...optionalRow('text', view.withheld),
     ...(view.repository === '' ? [] : [['repository', view.repository] as [string, string]]),
     ...optionalRow('campaign', view.campaignId),
