@@ -62,8 +62,14 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     await lab.as('alice').push({ branch: by, files: { [`${by}.js`]: 'export const a = 1;\n' }, message: by });
     const number = await lab.as('alice').openPull({ head: by, title: by, body: 'Adds a constant.' });
     await awaitLine('pull-request', `acme/shop#${number}`);
-    // The first stays open, so that its page outlives its events.
-    if (number > 1) await lab.as('alice').merge(number);
+    // The first stays open, so its newest review is kept, and the one before expires.
+    if (number === 1) {
+      await awaitRest();
+      await lab.as('alice').push({ branch: by, files: { [`${by}.js`]: 'export const a = 2;\n' }, message: 'Again' });
+      const isReviewed = async () =>
+        (await client().usage({ by: 'pull-request' })).lines.some(({ name, calls }) => name !== '' && calls > 1);
+      await waitFor('the second review', isReviewed, WAIT_MS);
+    } else await lab.as('alice').merge(number);
     await lab.deliveries.idle();
     await awaitRest();
   };
@@ -112,7 +118,7 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     await work('bob');
     await setClock(0);
     await awaitLine('asker', '(unknown)');
-    const hasExpired = async () => (await client().subject({ subject: 'acme/shop#1' })).reviews?.length === 0;
+    const hasExpired = async () => (await client().subject({ subject: 'acme/shop#1' })).reviews?.length === 1;
     await waitFor('the first review to expire', hasExpired, WAIT_MS);
     await restartWith(PRICED.name);
     await work('eve');
@@ -177,6 +183,7 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     const cost = view.page.url();
     await view.page.goto(new URL(`results/${encodeURIComponent('acme/shop#1')}`, cost).href);
     await view.page.locator('.byline').getByText(`${amount} for`).waitFor();
+    await view.page.getByRole('row', { name: /^Answers, expired events and other work \$/ }).waitFor();
     await view.page.goto(new URL('cost?hours=24&repository=acme/blog', cost).href);
     await view.page.getByText(/^No model calls for acme\/blog since .* 00:00 UTC\.$/).waitFor();
     assert.equal(await view.page.getByLabel('Range').locator('[aria-current]').innerText(), 'Today');

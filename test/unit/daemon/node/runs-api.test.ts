@@ -3,9 +3,10 @@ import { test } from 'node:test';
 import { composeRunsApi } from '../../../../daemon/node/api/runs.ts';
 import type { Core } from '../../../../daemon/node/core.ts';
 import { composeRunHostQueries } from '../../../../daemon/node/runs/host-queries.ts';
+import { BlobNameSchema } from '../../../../protocols/blob.ts';
 import { deriveRunId, RunTaskSchema } from '../../../../protocols/work/run.ts';
 import type { ObservedJob } from '../../../../roles/ports/runs/jobs.ts';
-import { eventId, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
+import { eventId, runEndedRecord, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
 import { runNode } from '../../../fakes/run-node.ts';
 
 const task = RunTaskSchema.parse({
@@ -50,6 +51,19 @@ test('node / runs API / a run without a job shows what the log says', async () =
   await runtime.advance(10);
   const [line] = (await composeRunsApi(core, host).runs({ limit: 10 })).items;
   assert.deepEqual([line?.phase, line?.message], ['Pending', undefined]);
+  await stop();
+});
+
+test('node / runs API / a node without coding agents has the log of a run that has ended', async () => {
+  const { core, replica, runtime, stop } = await setting();
+  await replica.append(runRequestedRecord(1));
+  await runtime.advance(10);
+  const blobs = { get: async () => Buffer.from('run: cloned\nrun: done\n') };
+  const api = composeRunsApi({ ...core, blobs, redact: String } as unknown as Core);
+  const read = async () => Array.fromAsync(await api.runLogs({ run }, new AbortController().signal));
+  await assert.rejects(read(), { code: 'run-elsewhere' });
+  await replica.append(runEndedRecord(1, { output: BlobNameSchema.parse('a'.repeat(64)) }));
+  assert.deepEqual(await read(), ['run: cloned', 'run: done']);
   await stop();
 });
 
