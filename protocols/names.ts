@@ -23,6 +23,7 @@ export const PROTOCOLS = {
   sourceRelay: '/mindmesh/source-relay/1',
   trial: '/mindmesh/trial/1',
   doctor: '/mindmesh/doctor/1',
+  runCheck: '/mindmesh/run-check/1',
 } as const;
 export type ProtocolId = (typeof PROTOCOLS)[keyof typeof PROTOCOLS];
 

@@ -42,6 +42,18 @@ export function parseRepositoryUrl(url: string, forges: Iterable<string> = []): 
   return host === undefined ? path : [host, ...path.split('/').slice(-2)].join('/');
 }
 
+/** Turns the name of a repository into a valid service name. */
+export function toServiceName(repository: string): string {
+  const name = repository.split('/').at(-1)?.toLowerCase() ?? '';
+  return (
+    name
+      .replaceAll(/[^a-z0-9]+/g, '-')
+      .replaceAll(/^-+|-+$/g, '')
+      .slice(0, 40)
+      .replace(/-+$/, '') || 'repository'
+  );
+}
+
 function parsePath(url: string): string {
   const path = /^[a-z]+:\/\//.test(url) ? new URL(url).pathname : url.slice(url.indexOf(':') + 1);
   return path

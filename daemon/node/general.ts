@@ -4,8 +4,10 @@ import { loadCodeKey } from '#agents/develop/tables/code-key.ts';
 import type { HandlerParts } from '#agents/handlers.ts';
 import { skipRedundantReviews } from '#agents/review/routing/redundant-review.ts';
 import { chooseHomeCluster } from '#agents/runs/controller/home-cluster.ts';
+import { planRun } from '#agents/runs/handlers/plan-run.ts';
 import { createSetHandlers } from '#agents/set-handlers.ts';
 import { createServiceSkipCheck } from '#agents/skips-service.ts';
+import type { RunCheckerParts } from '#operator/runs/run-checker.ts';
 import type { OfferReply } from '#protocols/work/dispatch.ts';
 import type { RunSource } from '#protocols/work/run.ts';
 import { type BorrowedGenerals, General } from '#roles/general/general.ts';
@@ -37,6 +39,7 @@ export interface ComposedGeneral {
   readonly general: General;
   /** What its tasks run with, apart from applied definitions. */
   readonly handlerParts: HandlerParts;
+  readonly planRun: RunCheckerParts['plan'];
   /** Undefined if the generals use only the fixed rules. */
   readonly model?: Model;
   /** Human-readable names of the models. */
@@ -144,6 +147,7 @@ export async function composeGeneral(
   return {
     general,
     handlerParts,
+    planRun: (event, signal) => planRun(event, signal, handlerParts),
     nodeTools,
     endpointHealth,
     model,

@@ -1,6 +1,7 @@
 import type { Reconciler } from '#agents/review/reconcile/reconciler.ts';
 import type { TrialServer } from '#agents/try/trial-server.ts';
 import type { DoctorCheck } from '#operator/doctor.ts';
+import { RunChecker } from '#operator/runs/run-checker.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { findNextTime } from '#protocols/settings/cron.ts';
 import { Aggregator } from '#roles/aggregator/aggregator.ts';
@@ -51,7 +52,7 @@ export interface Roles {
   readonly orchestrator?: Orchestrator;
   /** Queries about the jobs of runs. */
   readonly runs?: RunHostQueries;
-  readonly runObstacle?: Runs['obstacle'];
+  readonly runChecker: RunChecker;
   readonly gatewayUrl?: Runs['gatewayUrl'];
   readonly general?: General;
   readonly trials?: TrialServer;
@@ -88,7 +89,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   const orchestrator = partnerServices && composeOrchestrator(config, core, { routes, people: approvals });
   const accounts = composeAccounts(config.model, core);
   const runs = partnerServices && (await composeRuns(config, core, { accounts, codes: partnerServices.codes }));
-  const { general, trials, model, models, effects, nodeTools, endpointHealth } = has('general')
+  const { general, trials, planRun, model, models, effects, nodeTools, endpointHealth } = has('general')
     ? await loadGeneral(config, core, { accounts, approvals, borrowed: partnerServices?.borrowed })
     : {};
   return {
@@ -100,7 +101,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     mentions,
     orchestrator,
     runs: runs?.queries,
-    runObstacle: runs?.obstacle,
+    runChecker: new RunChecker({ ...core, plan: planRun, checkHost: runs?.checkHost }),
     gatewayUrl: runs?.gatewayUrl,
     general,
     trials,

@@ -13,6 +13,7 @@ import { newestFirst, type Tables, tableKey } from '#roles/ports/store/tables.ts
 import { readRecord } from '#roles/replica/queries/stored-records.ts';
 import { type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
+import { type RunChecker, requireRunnable } from './run-checker.ts';
 import { createRunEvent, type RunEventOptions } from './run-event.ts';
 import { describeRuns, type RunInspector, toRunLine } from './run-lines.ts';
 
@@ -38,13 +39,14 @@ export class RunService {
     this.#parts = parts;
   }
 
-  /** Resolves once the request is recorded. */
-  async request(task: RunTask, by = DEFAULT_OPERATOR): Promise<RunRequestResult> {
+  /** Resolves once the request is recorded. @throws MeshError `job-refused` */
+  async request(task: RunTask, checker: Pick<RunChecker, 'check'>, by = DEFAULT_OPERATOR): Promise<RunRequestResult> {
     const { journal, runtime, org, forges } = this.#parts;
     const at = timestamp(runtime);
     const event = createRunEvent(task, { by, at, org, forges, unique: runtime.ulid() });
+    const warning = requireRunnable(await checker.check(event));
     await journal.append({ type: 'event', at, event });
-    return { eventId: event.id, branch: deriveRunBranch(task, event.time) };
+    return { eventId: event.id, branch: deriveRunBranch(task, event.time), warning };
   }
 
   /** Returns the newest first. */

@@ -156,7 +156,9 @@ function listByPullRequest({ cut, recorded, tasks }: ChangeRows, scope: UsageSco
     if (hasUnpricedCalls(task.eventId, tables)) unpriced.add(key);
   }
   return [...merge(sums, recorded, maxUsage)].flatMap(([key, row]) => {
-    const [, name = ''] = key.split(KEY_SEPARATOR);
+    const [, pull = ''] = key.split(KEY_SEPARATOR);
+    // The key for a requested run has its branch between the repository and the number.
+    const name = pull.replace(/@refs\/heads\/[^#]*/, '');
     const isListed = name !== '' && isWanted({ repository: '', subject: name });
     return isListed ? { name, ...row, isUnpriced: unpriced.has(key) } : [];
   });

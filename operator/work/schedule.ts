@@ -1,5 +1,6 @@
+import { toServiceName } from '#agents/runs/run-branch.ts';
 import type { EventLine } from '#protocols/api/operator.ts';
-import type { ScheduleRequest, ScheduleResult } from '#protocols/api/schedule.ts';
+import type { ScheduleRequest, ScheduleResult, ScheduleTarget } from '#protocols/api/schedule.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { TEXT_LIMITS } from '#protocols/events/event-constants.ts';
@@ -8,13 +9,15 @@ import { DEVELOPER } from '#protocols/generals.ts';
 import { buildEventId, computeDigest } from '#protocols/ids.ts';
 import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
-import { parseForgeHost, parseRepositoryName, withoutHost } from '#protocols/repositories/repository-name.ts';
+import { parseForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
 import { timestamp } from '#protocols/time.ts';
 import { RunTaskSchema } from '#protocols/work/run.ts';
+import { describeUnchecked, joinRunChecks, type RunCheck } from '#protocols/work/run-check.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { listConnections } from '#roles/replica/tables/connections.ts';
+import { type RunChecker, requireRunnable } from '../runs/run-checker.ts';
 import { createRunEvent } from '../runs/run-event.ts';
 import { type RepositoryParts, resolveScheduledRepository } from './scheduled-repository.ts';
 
@@ -29,16 +32,18 @@ export interface ScheduleContext {
   /** Wall-clock milliseconds. */
   readonly now: number;
   readonly unique: string;
-  /** Why no coding agent of this org can start. */
-  readonly obstacle?: string;
 }
 
 /** Marks events of tasks that no issue describes. */
 const SCHEDULED_FACTS = { scheduled: true };
 
-export interface ScheduleParts extends RepositoryParts {
-  readonly journal: Journal;
+interface CheckParts extends RepositoryParts {
   readonly runtime: Pick<Runtime, 'wall' | 'after'>;
+  readonly checker: Pick<RunChecker, 'check'>;
+}
+
+export interface ScheduleParts extends CheckParts {
+  readonly journal: Journal;
   /** Calls back with each new state of an event; the returned function unsubscribes. */
   readonly onEvent: (listener: (line: EventLine) => void) => () => void;
 }
@@ -46,26 +51,44 @@ export interface ScheduleParts extends RepositoryParts {
 /** A live orchestrator decides within milliseconds. */
 const DECISION_TIMEOUT_MS = 3_000;
 
+type NodeContext = Omit<ScheduleContext, 'repository' | 'url' | 'now'>;
+
+/** Returns what `schedule` would find for any task. @throws MeshError like `schedule`, except `job-refused` */
+export async function checkSchedule(
+  target: ScheduleTarget,
+  context: NodeContext,
+  parts: CheckParts,
+): Promise<RunCheck> {
+  return (await prepareTask({ ...target, task: 'Any task' }, context, parts)).check;
+}
+
+async function prepareTask(request: ScheduleRequest, context: NodeContext, parts: CheckParts) {
+  const { tables, platform, runtime, checker } = parts;
+  const known = new Set((await listConnections(tables)).map(([, { name }]) => name));
+  const typed = request.repository?.trim() ?? inferRepository(request.task, [...known]);
+  const repository = await resolveScheduledRepository(typed, parts);
+  const url = platform.addresses.repositoryUrl(repository);
+  const at = timestamp(runtime);
+  const event = createScheduledEvent(request, { ...context, repository, url, now: at });
+  const check =
+    request.org === context.org
+      ? await checker.check(event)
+      : joinRunChecks(describeUnchecked('the task', `${request.org} decides whether and how to run it`));
+  return { repository, at, event, check };
+}
+
 /**
- * Records a task, and reports its assignment if that is decided in time.
+ * Records a task unless it would fail, and reports its assignment if that is decided in time.
  * @throws MeshError `not-found`, `usage`, `job-refused`, `repository-ambiguous`, `forge-unconfigured`
  */
 export async function schedule(
   request: ScheduleRequest,
-  context: Omit<ScheduleContext, 'repository' | 'url' | 'now'>,
-  { journal, tables, platform, signal, runtime, onEvent }: ScheduleParts,
+  context: NodeContext,
+  parts: ScheduleParts,
 ): Promise<ScheduleResult> {
-  const known = new Set((await listConnections(tables)).map(([, { name }]) => name));
-  const typed = request.repository?.trim() ?? inferRepository(request.task, [...known]);
-  const repository = await resolveScheduledRepository(typed, { platform, tables, signal });
-  const url = platform.addresses.repositoryUrl(repository);
-  const at = timestamp(runtime);
-  const event = createScheduledEvent(request, { ...context, repository, url, now: at });
-  const problem = request.org === context.org ? context.obstacle : undefined;
-  if (problem !== undefined && request.ifRunnable === true) {
-    const fix = 'The task was not scheduled. Schedule it again when a coding agent can start.';
-    throw new MeshError('job-refused', { job: 'of this task', problem }, { fix });
-  }
+  const { journal, tables, runtime, onEvent } = parts;
+  const { repository, at, event, check } = await prepareTask(request, context, parts);
+  const warning = requireRunnable(check);
   const decided = Promise.withResolvers<void>();
   const unsubscribe = onEvent(({ eventId, state }) => {
     if (eventId === event.id && state !== 'received') decided.resolve();
@@ -83,7 +106,7 @@ export async function schedule(
   return {
     ...base,
     ...describeAssignment(distribution),
-    ...(problem !== undefined && { warning: `No coding agent can start, because ${problem}.` }),
+    warning,
   };
 }
 
@@ -169,15 +192,4 @@ const TASK_NUMBER_RANGE = 900_000;
 /** Takes the place of the issue number in the branch name. */
 function deriveTaskNumber(unique: string): number {
   return MIN_TASK_NUMBER + (Number.parseInt(computeDigest([unique], 10), 16) % TASK_NUMBER_RANGE);
-}
-
-function toServiceName(repository: string): string {
-  const { name } = parseRepositoryName(repository);
-  return (
-    name
-      .toLowerCase()
-      .replaceAll(/[^a-z0-9]+/g, '-')
-      .replaceAll(/^-|-$/g, '')
-      .slice(0, 63) || 'service'
-  );
 }

@@ -14,7 +14,12 @@ export const RunRequestSchema = z.strictObject({
 });
 
 /** The event that starts the run; `explain` shows its progress. */
-const RunRequestResultSchema = z.object({ eventId: EventIdSchema, branch: z.string() });
+const RunRequestResultSchema = z.object({
+  eventId: EventIdSchema,
+  branch: z.string(),
+  /** What could not be checked, and what the run will not do. */
+  warning: z.string().optional(),
+});
 export type RunRequestResult = z.infer<typeof RunRequestResultSchema>;
 
 const RunTaskRequestSchema = RunRequestSchema.pick({ task: true });
@@ -94,7 +99,7 @@ export type RunEditor = z.infer<typeof RunEditorSchema>;
 export const EDITOR_UPGRADE = 'mindmesh-editor';
 
 export const RUN_ENDPOINTS = {
-  /** Resolves once the request is recorded. */
+  /** Resolves once the request is recorded. @throws MeshError `job-refused` for a run that would fail */
   wantRun: {
     method: 'POST',
     path: '/v1/runs/want',

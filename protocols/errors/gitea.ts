@@ -47,7 +47,7 @@ export const GITEA_ERRORS = {
     retryable: true,
     http: 503,
     text: 'the Gitea server is rate limiting requests for {seconds} s ({request})',
-    fix: 'No action is needed: the request is retried. If this happens often, raise the rate limit, which is usually set in a proxy in front of Gitea.',
+    fix: 'Try again later; tasks do so automatically. If this happens often, raise the rate limit, which is usually set in a proxy in front of Gitea.',
   },
   'gitea-unavailable': {
     forge: 'gitea',
@@ -55,7 +55,7 @@ export const GITEA_ERRORS = {
     retryable: true,
     http: 503,
     text: 'Gitea is unavailable ({request}): {problem}',
-    fix: 'The request is retried. If the error persists, check gitea.url, the network and the Gitea server’s log.',
+    fix: 'Try again later; tasks do so automatically. If the error persists, check gitea.url, the network and the Gitea server’s log.',
   },
   'gitea-nonsense': {
     forge: 'gitea',

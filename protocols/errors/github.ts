@@ -55,7 +55,7 @@ export const GITHUB_ERRORS = {
     retryable: true,
     http: 503,
     text: 'GitHub’s rate limit is exceeded for the next {seconds} s ({request})',
-    fix: 'No action is needed: the request is retried when the limit resets. For a higher limit, use a GitHub App instead of a token.',
+    fix: 'Try again when the limit resets; tasks do so automatically. For a higher limit, use a GitHub App instead of a token.',
   },
   'github-unavailable': {
     forge: 'github',
@@ -63,7 +63,7 @@ export const GITHUB_ERRORS = {
     retryable: true,
     http: 503,
     text: 'GitHub is unavailable ({request}): {problem}',
-    fix: 'The request is retried. If the error persists, check github.baseUrl and the network.',
+    fix: 'Try again later; tasks do so automatically. If the error persists, check github.baseUrl and the network.',
   },
   'github-nonsense': {
     forge: 'github',

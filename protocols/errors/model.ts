@@ -11,7 +11,7 @@ export const MODEL_ERRORS = {
     retryable: false,
     http: 502,
     text: 'the model {model} rejected the request: {problem}',
-    fix: 'Check the API key (OPENAI_API_KEY), the model name and your account with the provider.',
+    fix: 'Check the API key, the model name and your account with the provider. `mindmesh config view` shows where a node reads its key.',
   },
   'model-nonsense': {
     retryable: true,

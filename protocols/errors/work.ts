@@ -53,7 +53,7 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 403,
     text: 'no coding agent may work on {repository}, because it could read files that `reviews.allowInTests` does not list: {problem}',
-    fix: 'List the excluded files in `reviews.allowInTests`, next to their exclusion, and run `mindmesh dlq retry EVENT`. To keep them from models, use the developer instead of a coding agent.',
+    fix: 'List the excluded files in `reviews.allowInTests`, next to their exclusion. If a task has failed for this reason, then run `mindmesh dlq retry EVENT`. To keep them from models, use the developer instead of a coding agent.',
   },
   'run-failed': {
     retryable: false,

@@ -189,6 +189,16 @@ export const CodeRunSpecSchema = z.strictObject({
 });
 export type CodeRunSpec = z.infer<typeof CodeRunSpecSchema>;
 
+/**
+ * Marks the `env` of a task that a person scheduled: `issue` holds its text, and `taskId` only names its branch. The
+ * spec is strict, so the previous release would reject another field.
+ */
+export const SCHEDULED_ENV = { IS_SCHEDULED: 'true' } as const;
+
+export function isScheduled({ env }: Pick<CodeRunSpec, 'env'>): boolean {
+  return env.IS_SCHEDULED === SCHEDULED_ENV.IS_SCHEDULED;
+}
+
 export const RunTaskSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('docs'), spec: DocsRunSpecSchema }),
   z.strictObject({ kind: z.literal('code'), spec: CodeRunSpecSchema }),

@@ -107,6 +107,7 @@ test('http / access / viewers read, operators act on work, admins manage tokens'
     'operator /v1/definitions/files',
     'operator /v1/doctor',
     'operator /v1/orgs/text',
+    'operator /v1/schedule/check',
   ]);
 });
 

@@ -128,6 +128,7 @@ test('http / openapi / what a route answers fits the schema that describes it', 
     '/v1/explain': '?id=github%3A1',
     '/v1/incidents/show': '?id=github%3A1',
     '/v1/orgs/text': '?id=github%3A1',
+    '/v1/schedule/check': '?org=acme&repository=acme%2Fapp',
     '/v1/sessions/show': '?id=github%3A1',
     '/v1/subjects/show': '?subject=acme%2Fapp%237',
   };

@@ -435,6 +435,7 @@ export function operatorApi(): FakeOperator {
         },
       ],
     }),
+    checkSchedule: async () => ({ problems: [], warnings: [] }),
     schedule,
     tryGeneral: async () => ({ type: 'error', status: 503, code: 'model-unavailable', detail: '', fix: '' }),
     incidents: async () => ({ items: [INCIDENT] }),

@@ -282,14 +282,10 @@ describe('the dashboard', () => {
     await view.page.getByRole('link', { name: 'Schedule a task' }).click();
     await view.page.getByLabel('Repository').fill('acme/shop');
     await view.page.getByLabel('Task').fill('Say what the rebate is\n\nIn the README.');
-    const doomed = client().schedule({
-      org: (await client().status()).org,
-      task: 'x',
-      repository: 'acme/shop',
-      ifRunnable: true,
-    });
-    await assert.rejects(doomed, /the program story-agent was not found/);
+    await view.page.getByRole('alert').getByText('the program story-agent was not found').waitFor();
     await writeFile(join(agents, 'story-agent'), AGENT, { mode: 0o755 });
+    await view.press('Check again');
+    await view.page.getByText('mindmesh will open a draft pull request').waitFor();
     await view.press('Schedule');
     await view.page.waitForURL(/events\/run/);
     await view.page.locator('.prose').getByText('In the README.').waitFor();

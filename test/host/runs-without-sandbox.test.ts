@@ -11,6 +11,7 @@ import { waitFor } from '../support/wait-for.ts';
 
 const LONG_MS = 90_000;
 const SECRET = 'sk-of-the-provider';
+const NO_SANDBOX = { message: /on orchestrator, this machine has no sandbox/, fix: /apt-get install bubblewrap/ };
 const AGENT = `#!/bin/sh
 cat > /dev/null
 env > environment.txt
@@ -59,11 +60,9 @@ async function startBareMesh(t: TestContext, jobs = {}) {
 }
 
 test('host / runs / without bubblewrap no agent starts by default', async (t) => {
-  const { bare, ended } = await startBareMesh(t);
-  const run = await ended('orchestrator');
-  assert.equal(run.phase, 'Failed');
-  assert.match(run.message ?? '', /apt-get install bubblewrap/);
-  assert.equal(execFileSync('git', ['-C', bare, 'branch', '--list', run.branch], { encoding: 'utf8' }), '');
+  const { mesh, ended } = await startBareMesh(t);
+  for (const node of ['orchestrator', 'aggregator']) await assert.rejects(ended(node), NO_SANDBOX);
+  assert.deepEqual(await mesh.client('orchestrator').events({ kind: 'run_requested' }), []);
 });
 
 test('host / runs / with jobs.host: node and no bubblewrap, an agent handles only requests made at its own node', async (t) => {
@@ -75,9 +74,7 @@ test('host / runs / with jobs.host: node and no bubblewrap, an agent handles onl
   assert.match(environment, /^HOME=\/var\/tmp\/mindmesh-\S+\/home$/m);
   assert.ok(!environment.includes(SECRET), environment);
 
-  const other = await ended('aggregator');
-  assert.equal(other.phase, 'Failed');
-  assert.match(other.message ?? '', /apt-get install bubblewrap/);
+  await assert.rejects(ended('aggregator'), NO_SANDBOX);
 
   const { concerns } = await mesh.status('orchestrator');
   assert.match(concerns.find(({ about }) => about === 'runs')?.problem ?? '', /bubblewrap is not installed/);

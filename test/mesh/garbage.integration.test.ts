@@ -224,6 +224,14 @@ const SOUND: Readonly<Record<ProtocolId, object>> = {
   [PROTOCOLS.signIn]: { type: 'tokens', tokens: [] },
   [PROTOCOLS.routes]: { type: 'list' },
   [PROTOCOLS.doctor]: { type: 'check' },
+  [PROTOCOLS.runCheck]: {
+    type: 'host',
+    task: {
+      kind: 'docs',
+      spec: { repositoryUrl: 'http://127.0.0.1:1/acme/app', sourceBranch: 'main', githubUser: 'ada' },
+    },
+    repository: 'acme/app',
+  },
   [PROTOCOLS.trial]: { file: { name: 'a.md', text: '' }, events: [], isChosen: false, matches: true, by: 'ada' },
   [PROTOCOLS.source]: sourceRequest,
   [PROTOCOLS.sourceRelay]: {

@@ -25,4 +25,8 @@ export const CORRECTIONS: readonly Correction[] = [
     because:
       'Only running nodes of 0.5.0 read it. A stored card that has it still parses, because unknown fields are ignored.',
   })),
+  ...['operator POST /v1/schedule', 'orchestrator POST /schedule'].map((route) => ({
+    change: `routes: ${route}.body application/json.ifRunnable: removed`,
+    because: 'A task that is known to fail is always rejected. A request that has the field is still accepted.',
+  })),
 ];

@@ -9,7 +9,7 @@ import { issueTextHash } from '#roles/policy/text-hash.ts';
 import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { getNewCommentOrReview } from '#roles/replica/queries/permissions.ts';
 import { getBrief, getVerdict } from '#roles/replica/queries/proposals.ts';
-import { type DevelopedPull, lookupDevelopedPull } from '#roles/replica/tables/developed-pulls.ts';
+import { type DevelopedPull, hasIssue, lookupDevelopedPull } from '#roles/replica/tables/developed-pulls.ts';
 import type { SealedForge } from '../../context/gate/forge-methods.ts';
 import { listChangedPaths } from '../../context/gate/list-paths.ts';
 import { isByApprover } from '../../context/task/actor-permission.ts';
@@ -23,6 +23,7 @@ import type { AssignedTask, ReviewParts } from './publish.ts';
 import { findNeededMerge } from './pull/base-lag.ts';
 import { loadConversation } from './pull/conversation.ts';
 import { toAskedPlaces } from './pull/places.ts';
+import { presentPullAsIssue } from './pull/pull-as-issue.ts';
 import { planRepair } from './pull/repair.ts';
 import { countRounds, MAX_ROUNDS, toRoundAction } from './pull/rounds.ts';
 import { createDeveloperState, type DeveloperState, type ReviewFeedback } from './state.ts';
@@ -53,7 +54,7 @@ export async function beginReview(work: AssignedTask, parts: ReviewParts): Promi
     const wait = await postReply({ text, number, by, key: sharedKey(event.subject, 'round-limit') }, work, parts);
     return wait ?? skip(`the limit of ${MAX_ROUNDS} comments and reviews is reached`);
   }
-  const issue = await loadApprovedIssue(developed, work, parts);
+  const issue = await loadApprovedIssue(pull, developed, work, parts);
   if (issue === undefined) {
     const lead = STOPS.unapproved(developed.subject);
     const wait = await postAnswer({ lead, number, by }, places, work, parts);
@@ -77,7 +78,7 @@ async function beginRepair(work: AssignedTask, parts: ReviewParts): Promise<Step
     return skip(`the pull request ${developed === undefined ? 'was not opened by the developer agent' : 'is closed'}`);
   // The newer commit triggers its own event after it has been reviewed.
   if (pull.head.sha !== event.data.pullRequest?.head.sha) return skip('the pull request has a newer commit');
-  const issue = await loadApprovedIssue(developed, work, parts);
+  const issue = await loadApprovedIssue(pull, developed, work, parts);
   if (issue === undefined) return skip(`${developed.subject} was edited or closed, or is no longer approved`);
   const repair = await planRepair({ pull, developed }, work, parts);
   if (typeof repair === 'string') return skip(repair);
@@ -113,10 +114,13 @@ export async function createStateFromPull(
 
 /** Returns the issue if it is open, approved, and unchanged since the pull request was created for it. */
 async function loadApprovedIssue(
+  pull: ForgePullRequest,
   { subject, textHash }: DevelopedPull,
   work: AssignedTask,
   parts: ReviewParts,
 ): Promise<DeveloperState['issue'] | undefined> {
+  if (!hasIssue({ subject }))
+    return { ...presentPullAsIssue(pull, 'A coding agent wrote this pull request.'), textHash };
   const { repository } = work.event;
   const { tables, forge, isApprovalWanted } = parts;
   const verdict = getVerdict({ subject, textHash }, tables);

@@ -104,7 +104,7 @@ const PRE_PULL_STATES: readonly GenerationState[] = ['generated', 'failed'];
 
 /** Describes the outcome of a development. @param status ignored if it would move a recorded status backwards */
 export function buildGeneration(
-  { changes, issue }: DeveloperState,
+  { changes, issue }: Pick<DeveloperState, 'changes'> & { readonly issue: { readonly textHash: string } },
   { event, assignment }: AssignedTask,
   status: GenerationState,
   { tables }: Pick<AgentParts, 'tables'>,

@@ -1,10 +1,11 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import { deriveAgentSessionId } from '#protocols/work/agent-session.ts';
-import type { CodeRunSpec, DocsRunSpec, RunId, RunTask } from '#protocols/work/run.ts';
+import { type CodeRunSpec, type DocsRunSpec, isScheduled, type RunId, type RunTask } from '#protocols/work/run.ts';
 import { JOB_PATHS, type JobSpec } from '#roles/ports/runs/jobs.ts';
 import type { Templates } from '#roles/ports/templates.ts';
 import { formatTagPrefix, formatTaskName } from '../run-branch.ts';
+import { chooseGitSecret, formatSecretSteps, listGitSecrets, type SecretPlace } from './git-secrets.ts';
 import { buildModelSecretEnv, buildModelUrlEnv } from './model-access.ts';
 import { renderRunFiles } from './run-files.ts';
 import { type AgentTools, resolveTools, type ToolSettings } from './tools.ts';
@@ -28,6 +29,8 @@ export interface RunSettings extends ToolSettings {
   readonly answerTokens?: number;
   /** The repository's image, from `jobs.images`. */
   readonly image?: string;
+  /** For the message of a job whose credential is missing. Default: Kubernetes. */
+  readonly secretPlace?: SecretPlace;
 }
 
 /** The part of a job spec that depends on the task. */
@@ -52,6 +55,8 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
     opencode_npm: settings.protocol === 'responses' ? '@ai-sdk/openai' : '@ai-sdk/openai-compatible',
   };
   const context = { ...common, ...(kind === 'code' ? buildCodeContext(spec, tools) : buildDocsContext(spec)) };
+  const formatSteps = (scheme: string) =>
+    formatSecretSteps(chooseGitSecret(scheme, spec.githubUser), settings.secretPlace ?? {});
   const env = {
     ...(kind === 'code' ? spec.env : {}),
     ...JOB_PATHS,
@@ -64,6 +69,8 @@ export function renderRun(task: RunTask, settings: RunSettings, parts: { readonl
     ...(settings.answerTokens !== undefined && { ANSWER_TOKENS: String(settings.answerTokens) }),
     REPO_URL: spec.repositoryUrl,
     GITHUB_USER: spec.githubUser.toLowerCase(),
+    TOKEN_STEPS: formatSteps('https:'),
+    SSH_KEY_STEPS: formatSteps('ssh:'),
     COMMIT_EMAIL: settings.commitEmail,
     WORK_DIR: spec.workingDirectory,
     ...(kind === 'code' ? buildCodeVariables(spec) : buildDocsVariables(spec)),
@@ -107,6 +114,7 @@ function buildCodeContext(spec: CodeRunSpec, tools: AgentTools) {
     task_id: spec.taskId,
     task_name: formatTaskName(spec),
     is_issue: spec.issue !== undefined,
+    is_scheduled: isScheduled(spec),
     service_name: spec.service,
     repository_url: spec.repositoryUrl,
     platform_repository_url: spec.docsRepositoryUrl,
@@ -146,13 +154,6 @@ function buildCodeVariables(spec: CodeRunSpec) {
     CONTINUE_SESSION: String(spec.continueSession),
     OVERWRITE_MEMORY: String(spec.overwriteMemory),
   };
-}
-
-/** The scheme of a URL decides which Secret is used for it. */
-function listGitSecrets({ kind, spec }: RunTask): string[] {
-  const urls = [spec.repositoryUrl, ...(kind === 'code' ? [spec.docsRepositoryUrl] : [])];
-  const names = urls.map((url) => `github-${/^https?:/.test(url) ? 'pat' : 'ssh'}-${spec.githubUser.toLowerCase()}`);
-  return [...new Set(names)];
 }
 
 /** One workspace for each branch. Only one run at a time writes to a branch (E3), so no two runs share a workspace. */

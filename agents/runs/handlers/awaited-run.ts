@@ -66,9 +66,9 @@ async function request(context: RunContext, work: DelegatedWork, parts: Developm
 }
 
 /** Checks each repository that the run gets a credential for. A partner checks its own, before it shares the code. */
-async function requireReadableRepositories(
-  { repository, branches, task }: RequestedRun,
-  { event, signal }: RunContext,
+export async function requireReadableRepositories(
+  { repository, branches, task }: Pick<RequestedRun, 'repository' | 'branches' | 'task'>,
+  { event, signal }: Pick<RunContext, 'event' | 'signal'>,
   { forge, reviewDefaults, self }: DevelopmentParts,
 ): Promise<void> {
   if (task === undefined) return;

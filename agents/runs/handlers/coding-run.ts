@@ -38,13 +38,14 @@ async function buildRunRequest(
   context: RunContext,
   parts: DevelopmentParts,
 ): Promise<RequestedRun | string | Wait> {
-  const task = await findTask(context);
-  if (typeof task === 'string') await endProgress(task, context, parts);
-  if (typeof task === 'string' || isWait(task)) return task;
+  const work = await findTask(context);
+  if (typeof work === 'string') await endProgress(work, context, parts);
+  if (typeof work === 'string' || isWait(work)) return work;
   await reportProgress(withAttempt('Waiting for a coding agent', context.assignment.attempt), context, parts);
   const { repository, time } = context.event;
   const cluster = parts.homeOf(repository);
-  const branches = [deriveRunBranch(task, time)];
+  const { task, branch = deriveRunBranch(task, time) } = work;
+  const branches = [branch];
   return { kind: task.kind, repository, branches, task, trust: await resolveRunTrust(context, parts), cluster };
 }
 

@@ -1,7 +1,6 @@
 import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
-import type { RunTask } from '#protocols/work/run.ts';
 import { RunTaskSchema } from '#protocols/work/run.ts';
 import type { Wait } from '#roles/general/workflow/waits.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
@@ -9,7 +8,7 @@ import { canAgentWrite } from '#roles/policy/allowed-tools.ts';
 import { getTrustLevel } from '#roles/policy/trust.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { isAboutProposal } from '#roles/replica/queries/proposals.ts';
-import { resolveTrust } from '#roles/replica/tables/developed-pulls.ts';
+import { type DevelopedPull, hasIssue, lookupEventPull, resolveTrust } from '#roles/replica/tables/developed-pulls.ts';
 import { cleanPlain, presentMarkdown } from '#roles/text/markdown/untrusted.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import type { RunTerms } from '../../context/task/run-terms.ts';
@@ -17,12 +16,17 @@ import { isDevelopment } from '../../develop/developer/handler.ts';
 import { HOP_LIMIT } from '../../develop/developer/hop-limit.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import type { ReviewParts } from '../../develop/developer/publish.ts';
-import { isHostedAt } from '../controller/repository-grants.ts';
 import { isRunBranchName } from '../run-branch.ts';
 import { buildDevelopmentTask } from './development-task.ts';
+import type { CodingWork } from './outcome.ts';
+import { resolveRequestedTask } from './requested-task.ts';
+import { loadRunOrigin } from './run-origin.ts';
 
-/** Returns the task of a coding agent for an event, or the reason that there is none. */
-export type FindTask = (context: TaskContext) => Promise<RunTask | string | Wait>;
+const UNTRUSTED =
+  'No coding agent was started: the event’s sender is not an owner, member or collaborator. Ask one of them to request the run.';
+
+/** Returns the work of a coding agent for an event, or the reason that there is none. */
+export type FindTask = (context: TaskContext) => Promise<CodingWork | string | Wait>;
 
 /** Undefined if the event is not one for coding agents: the general then processes it itself. */
 export async function selectTaskFinder(
@@ -31,20 +35,25 @@ export async function selectTaskFinder(
 ): Promise<FindTask | undefined> {
   // A Markdown file only instructs a model, even if a route sends it the request for a run (T12).
   if (assignment === undefined || isMarkdownGeneral(general.name, parts)) return undefined;
-  if (event.data.run !== undefined) return (context) => findAppliedTask(context, parts);
+  const requested = resolveRequestedTask(event, parts);
+  if (requested !== undefined)
+    return async () => (canAgentWrite(getTrustLevel(event)) ? { task: requested } : UNTRUSTED);
   const { repository, data, kind } = event;
   if (hasTrait(general.name, 'develops')) {
-    const terms = parts.runTerms(repository, 'issues');
-    if (terms === undefined || !hasReviewParts(parts) || !isDevelopment({ event, assignment }, parts)) return undefined;
+    if (!hasReviewParts(parts) || !isDevelopment({ event, assignment }, parts)) return undefined;
     // A coding agent pushes with its own token, so no node could protect the rule files (T13).
     if (isAboutProposal(event, parts.tables)) return undefined;
+    const developed = lookupEventPull(event, parts.tables);
+    if (developed !== undefined && !hasIssue(developed)) return selectFollowUp(developed, { event, signal }, parts);
+    const terms = parts.runTerms(repository, 'issues');
+    if (terms === undefined) return undefined;
     const { issue } = data;
     const pull = issue?.isPullRequest
       ? await parts.forge.pullRequest({ repository, number: issue.number }, signal)
       : data.pullRequest;
     // A developer that worked without a run also answers the reviews, because the branch is its own.
     if (pull !== undefined && !isRunBranchName('issue', pull.head.ref)) return undefined;
-    return (context) => buildDevelopmentTask(terms, context, parts);
+    return (context) => buildDevelopmentTask({ terms }, context, parts);
   }
   const terms = hasTrait(general.name, 'updates-docs') ? parts.runTerms(repository, 'merges') : undefined;
   if (terms === undefined || kind !== 'pr_merged' || data.pullRequest === undefined) return undefined;
@@ -53,18 +62,22 @@ export async function selectTaskFinder(
   return async (context) => buildDocumentationTask(terms, context.event, parts);
 }
 
-async function findAppliedTask({ event }: TaskContext, parts: DevelopmentParts): Promise<RunTask | string> {
-  if (event.data.run === undefined) return 'The event contains no run.';
-  return canAgentWrite(getTrustLevel(event))
-    ? applyTerms(event.data.run, event.data.facts?.scheduled === true ? parts.runTerms(event.repository) : undefined)
-    : 'No coding agent was started: the event’s sender is not an owner, member or collaborator. Ask one of them to request the run.';
-}
-
-/** A node that is not configured for the repository's forge has terms for GitHub, whose URL must not be used. */
-function applyTerms(task: RunTask, terms: RunTerms | undefined): RunTask {
-  if (terms === undefined || task.kind !== 'code') return task;
-  const url = isHostedAt(terms.repositoryUrl, task.spec.repositoryUrl) ? terms.repositoryUrl : task.spec.repositoryUrl;
-  return { ...task, spec: { ...task.spec, ...terms, repositoryUrl: url, docsRepositoryUrl: url } };
+/**
+ * A run whose pull request has no issue is continued under its own terms, whatever `runs` says about issues. Without
+ * any terms, the developer does the work.
+ */
+async function selectFollowUp(
+  { number }: DevelopedPull,
+  { event: { repository }, signal }: Pick<TaskContext, 'event' | 'signal'>,
+  parts: ReviewParts,
+): Promise<FindTask | undefined> {
+  const { head } = await parts.forge.pullRequest({ repository, number }, signal);
+  const origin = await loadRunOrigin({ repository, head }, parts);
+  const source = origin?.spec ?? parts.runTerms(repository);
+  if (source === undefined) return undefined;
+  const { repositoryUrl, githubUser, model } = source;
+  const followUp = { branch: head.ref, text: origin?.kind === 'code' ? origin.spec.issue : undefined };
+  return (context) => buildDevelopmentTask({ terms: { repositoryUrl, githubUser, model }, followUp }, context, parts);
 }
 
 function hasReviewParts(parts: DevelopmentParts): parts is ReviewParts {
@@ -79,7 +92,7 @@ function buildDocumentationTask(
   terms: RunTerms,
   event: MeshEvent,
   { tables }: { readonly tables: Pick<Tables, 'get'> },
-): RunTask | string {
+): CodingWork | string {
   const pull = event.data.pullRequest;
   if (pull === undefined || event.hops + 1 > MAX_HOPS) return `Skipped: ${HOP_LIMIT}.`;
   const isTrusted = canAgentWrite(resolveTrust(event, tables));
@@ -90,6 +103,6 @@ function buildDocumentationTask(
   const pullRequest = { number, ...description, base: base.sha, head: head.sha };
   const task = RunTaskSchema.safeParse({ kind: 'docs', spec: { ...terms, sourceBranch: base.ref, pullRequest } });
   return task.success
-    ? task.data
+    ? { task: task.data }
     : `The merge event has a missing or invalid field: ${task.error.issues[0]?.path.join('.')}.`;
 }

@@ -1,6 +1,6 @@
 import type * as z from 'zod';
 import { omitUndefined } from '#lib/omit-undefined.ts';
-import { type RunTask, RunTaskSchema } from '#protocols/work/run.ts';
+import { type CodeRunSpec, type RunTask, RunTaskSchema } from '#protocols/work/run.ts';
 import { describeZodError } from '#protocols/zod-error.ts';
 import type { Wait } from '#roles/general/workflow/waits.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
@@ -15,7 +15,8 @@ import { isProposalWork } from '../../develop/developer/proposals.ts';
 import type { ReviewParts } from '../../develop/developer/publish.ts';
 import { formatEarlierRequests, formatPullFeedback, formatRemark } from '../../develop/developer/pull/prompt.ts';
 import { type DeveloperState, isIssueRevision, type ReviewFeedback } from '../../develop/developer/state.ts';
-import { isRunBranchName } from '../run-branch.ts';
+import { isRunBranchName, toServiceName } from '../run-branch.ts';
+import type { CodingWork } from './outcome.ts';
 import { resolveRunTrust } from './run-trust.ts';
 
 const REVIEW_INSTRUCTIONS =
@@ -23,15 +24,21 @@ const REVIEW_INSTRUCTIONS =
 /** Limit of `promptModification`. */
 const MAX_PROMPT_CHARS = 16_384;
 
+interface Development {
+  readonly terms: RunTerms;
+  /** Set for a pull request without an issue. `text` is that of the task that a person scheduled. */
+  readonly followUp?: { readonly branch: string; readonly text: CodeRunSpec['issue'] };
+}
+
 /**
  * Builds the task of a run from the developer's input (docs/developer.md): the approved issue, and the changes that a
  * review requests.
  */
 export async function buildDevelopmentTask(
-  terms: RunTerms,
+  { terms, followUp }: Development,
   context: TaskContext,
   parts: ReviewParts,
-): Promise<RunTask | string | Wait> {
+): Promise<CodingWork | string | Wait> {
   const next = await beginDevelopment(context, parts);
   if ('wait' in next) return next;
   if ('end' in next) return next.end.answer.summary;
@@ -43,17 +50,20 @@ export async function buildDevelopmentTask(
   const isVouched = canAgentWrite(await resolveRunTrust(context, parts));
   if (!isVouched)
     return 'Coding agents implement only issues that a member wrote or approved. Comment `/mindmesh ok` on the issue to approve it.';
-  const { issue, base } = next.state;
+  const issue = { ...next.state.issue, ...followUp?.text };
   // A branch that a developer made without a run is not continued.
-  const review = isRunBranchName('issue', base) ? next.state.review : undefined;
+  const review = followUp || isRunBranchName('issue', next.state.base) ? next.state.review : undefined;
   const { baseBranch } = await loadRepositorySettings({ ...locateEvent(event), forge: parts.forge, signal });
   const { repository } = event;
   // An open pull request keeps its target, because another target would get a second one.
-  const open = baseBranch && review && (await parts.forge.pullRequest({ repository, number: review.number }, signal));
+  const open =
+    (followUp ?? baseBranch) &&
+    review &&
+    (await parts.forge.pullRequest({ repository, number: review.number }, signal));
   const work = { repository, issue, review, ...omitUndefined({ targetBranch: open ? open.base.ref : baseBranch }) };
   const checked = parseIssueTask({ ...terms, ...work }, parts);
   return checked.success
-    ? checked.data
+    ? { task: checked.data, branch: followUp?.branch }
     : `This issue is not a valid task for a coding agent: ${describeZodError(checked.error)}`;
 }
 
@@ -88,18 +98,6 @@ function formatIssueWithComments({ body, said: comments = [] }: DeveloperState['
   if (comments.length === 0) return text;
   const said = comments.map((each) => formatRemark(each, repository));
   return [text, '## Comments up to the approval', ...said].join('\n\n').trim();
-}
-
-/** Turns the name of a repository into a valid service name. */
-function toServiceName(repository: string): string {
-  const name = repository.split('/').at(-1)?.toLowerCase() ?? '';
-  return (
-    name
-      .replaceAll(/[^a-z0-9]+/g, '-')
-      .replaceAll(/^-+|-+$/g, '')
-      .slice(0, 40)
-      .replace(/-+$/, '') || 'repository'
-  );
 }
 
 function formatRemarks(review: ReviewFeedback, repository: string, { redact }: Pick<AgentParts, 'redact'>): string {

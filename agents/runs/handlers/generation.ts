@@ -1,29 +1,32 @@
 import type { GenerationState } from '#protocols/records/agent-records.ts';
-import { lookupDevelopedPull, type PullCandidate } from '#roles/replica/tables/developed-pulls.ts';
+import { lookupDevelopedPull, NO_ISSUE, type PullCandidate } from '#roles/replica/tables/developed-pulls.ts';
+import { resolveKnownName } from '#roles/replica/tables/repository-names.ts';
 import { listChangedPaths } from '../../context/gate/list-paths.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { buildGeneration } from '../../develop/developer/publish.ts';
-import { createDeveloperState } from '../../develop/developer/state.ts';
 import { type Generation, recordGeneration, withGenerationStatus } from '../../develop/tables/generations.ts';
 import { findGrant } from '../../develop/tables/grant.ts';
 import { classifyPath } from '../../runtime/rules/paths.ts';
 import type { PushedRun, RunTaskContext } from './outcome.ts';
 
-/** Records the result of a run for an issue, so that its pull request is tracked like one that the developer opened. */
+/** Records the result of a run, so that its pull request is tracked like one that the developer opened. */
 export async function recordBuild(
   { lastPr, task, number }: PushedRun & { readonly number?: number },
   status: GenerationState,
   context: RunTaskContext,
   parts: DevelopmentParts,
 ): Promise<void> {
-  if (task.kind !== 'code' || task.spec.issue === undefined) return;
-  const grant = await findGrant(context.event, parts);
-  if (grant === undefined) return;
-  const issue = { ...task.spec.issue, number: task.spec.taskId, textHash: grant.textHash };
-  const generation = buildGeneration(createDeveloperState(issue, lastPr.base), context, status, parts);
+  const { event } = context;
+  const isForIssue = task.kind === 'code' && event.data.run === undefined;
+  const { textHash } = (isForIssue ? await findGrant(event, parts) : NO_ISSUE) ?? {};
+  if (textHash === undefined) return;
+  const conversationId = isForIssue
+    ? event.subject
+    : `${resolveKnownName(event.repository, parts.tables)}#${NO_ISSUE.number}`;
+  const generation = buildGeneration({ changes: [], issue: { textHash } }, context, status, parts);
   const files = await listChangedFiles(lastPr, context, parts);
   await recordGeneration(
-    { ...generation, ...files, prNumber: number ?? generation.prNumber },
+    { ...generation, ...files, conversationId, prNumber: number ?? generation.prNumber },
     context.assignment,
     parts,
   );

@@ -3,6 +3,12 @@ import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 
 export type RunTaskContext = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
 
+export interface CodingWork {
+  readonly task: RunTask;
+  /** Default: the branch that is derived from the task. */
+  readonly branch?: string;
+}
+
 /** Result of a run. */
 export interface PushedRun {
   readonly lastPr: LastPr;

@@ -23,7 +23,7 @@ import { loadRepositoriesView, searchDismissedPulls, searchUnfixedPulls } from '
 import { loadUsageView } from '#operator/views/usage-view.ts';
 import { buildStatusView, type SelfFacts } from '#operator/views/views.ts';
 import { RoutingService } from '#operator/work/routing.ts';
-import { schedule } from '#operator/work/schedule.ts';
+import { checkSchedule, schedule } from '#operator/work/schedule.ts';
 import { createWorkApi } from '#operator/work/work.ts';
 import type { IncidentRequest } from '#protocols/api/incidents.ts';
 import type { EventLine, StatusView } from '#protocols/api/operator.ts';
@@ -145,12 +145,10 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     onEvent,
     schedule: async (request) => {
       core.store.damage.assertNone();
-      return schedule(
-        request,
-        { ...buildScheduleContext(core), obstacle: roles.runObstacle?.() },
-        { ...logs, platform: core.platform, signal: AbortSignal.timeout(FORGE_LOOKUP_MS), onEvent },
-      );
+      return schedule(request, buildScheduleContext(core), { ...logs, ...buildCheckParts(parts), onEvent });
     },
+    checkSchedule: (target) =>
+      checkSchedule(target, buildScheduleContext(core), { ...logs, ...buildCheckParts(parts) }),
     ask: async (request) => {
       core.store.damage.assertNone();
       return request.follows ? askFollowUp(request.follows, request, card, alerts) : ask(request, card, logs);
@@ -163,7 +161,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     eventBody: (id) => loadEventBody(id, { journal, tables, blobs, findEvent }),
     ...createWorkApi({ ...logs, queries, routing }),
     ...people,
-    ...composeRunsApi(core, roles.runs),
+    ...composeRunsApi(core, roles.runChecker, roles.runs),
     usage: (query) => loadUsageView({ ...query, now: runtime.wall() }, tables, journal),
     outcomes: ({ by, since }) => loadOutcomesView({ by, since, now: runtime.wall() }, tables),
     experiments: async ({ since }) =>
@@ -199,6 +197,10 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
 function buildScheduleContext({ card, runtime, orgPolicy }: Core) {
   const partners = orgPolicy.orgs().map(({ name }) => name);
   return { org: card.org, partners, unique: runtime.ulid() };
+}
+
+function buildCheckParts({ core, roles }: OperatorParts) {
+  return { platform: core.platform, checker: roles.runChecker, signal: AbortSignal.timeout(FORGE_LOOKUP_MS) };
 }
 
 async function loadStatus(parts: OperatorParts): Promise<StatusView> {

@@ -1,5 +1,6 @@
 import { formatAgentOutput } from '#agents/runs/controller/readable-output.ts';
 import { type RunLocation, readSavedOutput } from '#agents/runs/controller/run-logs.ts';
+import type { RunChecker } from '#operator/runs/run-checker.ts';
 import { RunService } from '#operator/runs/runs.ts';
 import type { Handlers } from '#protocols/api/endpoint.ts';
 import type { RUN_ENDPOINTS } from '#protocols/api/run.ts';
@@ -14,6 +15,7 @@ const ORCHESTRATOR = 'a node with the role orchestrator';
 /** Handles requests about coding agents. @param host absent if no coding agents run here */
 export function composeRunsApi(
   { replica: journal, store, runtime, card, blobs, roster, redact }: Core,
+  checker: Pick<RunChecker, 'check'>,
   host?: RunHostQueries,
 ): Handlers<typeof RUN_ENDPOINTS> & Pick<OperatorApi, 'runLogs' | 'runOutput'> {
   const inspect = host && { inspect: host.inspect };
@@ -27,7 +29,7 @@ export function composeRunsApi(
     ...inspect,
   });
   return {
-    wantRun: ({ task, by }) => service.request(task, by),
+    wantRun: ({ task, by }) => service.request(task, checker, by),
     renderRun: async (task) => {
       if (host === undefined) throw new MeshError('run-elsewhere', { what: 'the input of a run', where: ORCHESTRATOR });
       return host.render(task);

@@ -4,6 +4,7 @@ import { delimiter, resolve } from 'node:path';
 import { isRequestedHere } from '#agents/runs/controller/requested-here.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { parseQuantity } from '#protocols/settings/units.ts';
+import type { RunProblem } from '#protocols/work/run-check.ts';
 import type { Jobs } from '#roles/ports/runs/jobs.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
@@ -17,7 +18,9 @@ export interface JobHost {
   /** Agents are processes of this node without a sandbox, because there is no bubblewrap. */
   readonly isBare?: boolean;
   /** Why a job would fail here at once; undefined if no obstacle is known. */
-  readonly obstacle?: () => string | undefined;
+  readonly obstacle?: () => RunProblem | undefined;
+  /** Absent if no job can start. */
+  readonly readSecret?: Kube['readSecret'];
 }
 
 export interface JobHostParts {
@@ -31,20 +34,18 @@ export interface JobHostParts {
  * at once with the reason.
  */
 export async function composeJobHost(config: Config, { core, kube, hasModels }: JobHostParts): Promise<JobHost> {
-  const problem = hasModels ? findHostProblem(config, kube) : NO_MODEL;
-  if (problem !== undefined) {
-    core.runtime.log.info({ problem }, 'coding agents are disabled on this node');
-    return { jobs: createRefusingJobs(problem), steps: kube?.steps ?? [], obstacle: () => problem };
+  const found = hasModels ? findHostProblem(config, kube) : NO_MODEL;
+  if (found !== undefined) {
+    core.runtime.log.info(found, 'coding agents are disabled on this node');
+    return { jobs: createRefusingJobs(found), steps: kube?.steps ?? [], obstacle: () => found };
   }
   if (kube !== undefined) return kube;
   const { ProcessJobs } = await import('../../adapters/sandbox/launcher/process-jobs.ts');
+  const { readSecretFiles } = await import('../../adapters/sandbox/launcher/host-secrets.ts');
   const { jobs: settings, node } = config;
   const isBare = !isInstalled('bwrap');
   const [agent = ''] = resolveAgent(config).split(' ');
-  const obstacle = () =>
-    isInstalled(agent)
-      ? undefined
-      : `the program ${agent} was not found in this node's PATH: install this coding agent as docs/runs.md describes, or set jobs.agent`;
+  const obstacle = () => (isInstalled(agent) ? undefined : describeMissingAgent(agent));
   const { card, store } = core;
   const jobs = new ProcessJobs({
     dir: resolveWorkspaceFolder(node.dataDir),
@@ -58,28 +59,54 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
   return {
     isBare,
     obstacle,
+    readSecret: (name) => readSecretFiles(settings.secretsDir, name),
     jobs,
     steps: [{ name: 'jobs as processes', start: () => jobs.start(), stop: () => jobs.stop() }],
   };
 }
 
-const NO_MODEL = 'no model is configured on this orchestrator: set model.apiKey or model.baseUrl';
+export const NO_SANDBOX: RunProblem = {
+  problem: 'this machine has no sandbox',
+  fix: 'Run `apt-get install bubblewrap`, and restart the node.',
+};
 
-function findHostProblem({ jobs }: Config, kube: Kube | undefined): string | undefined {
-  if (jobs.host === 'off') return 'jobs.host is set to "off"';
+const NO_MODEL: RunProblem = {
+  problem: 'no model is configured on this orchestrator',
+  fix: 'Set model.apiKey or model.baseUrl, and restart the node.',
+};
+
+function findHostProblem({ jobs }: Config, kube: Kube | undefined): RunProblem | undefined {
+  if (jobs.host === 'off') return { problem: 'jobs.host is set to "off"', fix: 'Remove it, and restart the node.' };
   if (kube !== undefined) return undefined;
-  if (process.platform !== 'linux')
-    return 'no Kubernetes cluster is configured, and agents can run as local processes only on Linux: set jobs.host';
+  if (process.platform !== 'linux') {
+    const problem = 'no Kubernetes cluster is configured, and agents can run as local processes only on Linux';
+    return { problem, fix: 'Set jobs.host to "kubernetes", or run an orchestrator on Linux.' };
+  }
   // Without a sandbox, an agent could read the node's keys, so only an explicit choice allows that.
-  if (jobs.host === 'node' || isInstalled('bwrap')) return undefined;
-  return 'this machine has no sandbox: run `apt-get install bubblewrap`, and restart the node';
+  return jobs.host === 'node' || isInstalled('bwrap') ? undefined : NO_SANDBOX;
+}
+
+/** The agents that a node chooses by default. */
+const AGENT_PACKAGES = new Map([
+  ['claude', '@anthropic-ai/claude-code'],
+  ['pi', '@earendil-works/pi-coding-agent'],
+]);
+
+function describeMissingAgent(agent: string): RunProblem {
+  const name = AGENT_PACKAGES.get(agent);
+  const install = name === undefined ? 'Install that coding agent' : `Run \`npm install --global ${name}\``;
+  return {
+    problem: `the program ${agent} was not found in the node's PATH`,
+    fix: `${install} there, or set \`jobs.agent\` and restart the node.`,
+  };
 }
 
 function isInstalled(program: string): boolean {
   return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(resolve(folder, program)));
 }
 
-function createRefusingJobs(problem: string): Jobs {
+function createRefusingJobs(found: RunProblem): Jobs {
+  const problem = `${found.problem}: ${found.fix.replace(/^./, (first) => first.toLowerCase()).slice(0, -1)}`;
   return {
     list: () => [],
     onChange: () => undefined,

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { chooseAgent } from '#agents/runs/controller/choose-agent.ts';
+import type { SecretPlace } from '#agents/runs/controller/git-secrets.ts';
 import type { RunSettings } from '#agents/runs/controller/render.ts';
 import type { PreparedJob } from '#agents/runs/controller/start-job.ts';
 import type { ToolSettings } from '#agents/runs/controller/tools.ts';
@@ -101,6 +102,8 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl, orgSe
       model,
       image: images.find((each) => matchesRepository(each.repository, repository))?.image,
       gatewayUrl: gatewayUrl(),
+      // Another org reads the output of its run.
+      secretPlace: org === undefined ? locateSecrets(config) : undefined,
       ...(await resolveModelSettings(model, spender, config, orgSettings)),
     };
     current ??= createRunTemplatesProvider();
@@ -118,6 +121,10 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl, orgSe
       },
     );
   };
+}
+
+export function locateSecrets({ jobs, node }: Pick<Config, 'jobs' | 'node'>): SecretPlace {
+  return usesKubernetes(jobs) ? { namespace: jobs.namespace } : { node: node.name, dir: jobs.secretsDir };
 }
 
 /** Returns the coding agent of this node's runs. */

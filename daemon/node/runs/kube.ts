@@ -18,6 +18,8 @@ export interface Kube {
   readonly jobs: Jobs;
   /** The objects of a job, without its ConfigMap and its Secret. */
   manifests(order: JobSpec): readonly { readonly kind: string }[];
+  /** Returns the values of a Secret by key; none if it does not exist. */
+  readSecret(name: string, signal: AbortSignal): Promise<Record<string, string>>;
   readonly leadership: Leadership;
   readonly resources: RunResources;
   readonly editors: KubeEditors;
@@ -38,6 +40,7 @@ export async function composeKube({ jobs: settings }: Config, core: Core): Promi
   const { KubeEditors } = await import('../../adapters/kube/editors.ts');
   const { KubeJobs } = await import('../../adapters/kube/jobs.ts');
   const { KubeLease } = await import('../../adapters/kube/lease.ts');
+  const { readSecret } = await import('../../adapters/kube/read-secret.ts');
   const { KubeRuns } = await import('../../adapters/kube/runs.ts');
   const client = new KubeClient(settings, { config: findCluster() });
   const jobs = new KubeJobs(settings, { client, runtime });
@@ -48,6 +51,7 @@ export async function composeKube({ jobs: settings }: Config, core: Core): Promi
     leadership,
     resources,
     editors: new KubeEditors({ client }),
+    readSecret: (name, signal) => readSecret(name, client, signal),
     manifests: (order) => {
       const { claim, job } = jobs.manifests(order);
       return claim === undefined ? [job] : [claim, job];

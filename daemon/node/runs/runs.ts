@@ -9,6 +9,7 @@ import type { Accounts } from '#roles/models/accounts.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
+import { composeHostCheck, type HostCheck } from './host-check.ts';
 import { composeRunHostQueries, type RunHostQueries } from './host-queries.ts';
 import { composeJobHost } from './job-host.ts';
 import { composeJobSpecs, composeRunRenderer } from './job-spec.ts';
@@ -19,8 +20,7 @@ import { composeModelGateway } from './model-gateway.ts';
 export interface Runs {
   readonly queries: RunHostQueries;
   readonly steps: readonly LifecycleStep[];
-  /** Why a run would fail at once. Undefined also if another orchestrator may start its job. */
-  readonly obstacle: () => string | undefined;
+  readonly checkHost: HostCheck;
   /** URL of the model gateway for agents; undefined if there is none. */
   readonly gatewayUrl: () => string | undefined;
 }
@@ -71,17 +71,10 @@ export async function composeRuns(
       ? [{ name: 'board of runs', start: () => resourceSync.start(), stop: () => resourceSync.stop() }]
       : []),
   ];
-  const isAlone = () =>
-    !roster
-      .members()
-      .some(
-        ({ peer, live, presence: { card } }) =>
-          live && peer !== self.peer && card.org === self.org && card.roles.includes('orchestrator'),
-      );
   return {
     queries,
     steps,
     gatewayUrl: () => gateway?.url,
-    obstacle: () => (isAlone() ? host.obstacle?.() : undefined),
+    checkHost: composeHostCheck(config, core, host),
   };
 }

@@ -8,6 +8,16 @@ import { getRow, type Row } from './rows.ts';
 /** Name of the effect that opens the pull request of a development. */
 export const PULL_REQUEST_EFFECT = 'pull-request';
 
+/**
+ * Stands for the issue of a pull request that has none: that of a scheduled task, a Task Master task or a docs run. No
+ * issue has this number, so nothing approves, denies or closes it.
+ */
+export const NO_ISSUE = { number: 0, textHash: 'none' } as const;
+
+export function hasIssue({ subject }: Pick<DevelopedPull, 'subject'>): boolean {
+  return !subject.endsWith(`#${NO_ISSUE.number}`);
+}
+
 /** A pull request as described by an event or the forge. */
 export interface PullCandidate extends Pick<PullRequest, 'number' | 'body'> {
   /** `owner/name`. */

@@ -35,6 +35,7 @@ import { BROWSER_TOKEN_TTL_MS } from '../../../daemon/web/http/auth/browser-toke
 import { TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
 import { MAX_SETUP_COMMANDS } from '../../../protocols/repositories/repository-settings.ts';
 import { MAX_SERVICES } from '../../../protocols/repositories/test-environment.ts';
+import { RUN_CHECK_TIMEOUT_MS } from '../../../protocols/work/run-check.ts';
 import { count, duration, filesAndSize, type Limits, size } from './limit.ts';
 
 export const DEVELOPER_LIMITS: Limits = {
@@ -100,6 +101,7 @@ export const DEVELOPER_LIMITS: Limits = {
     ],
   ],
   'Coding agent runs': [
+    ['Check of a task on one node', duration(RUN_CHECK_TIMEOUT_MS), 'The task is accepted with a warning.'],
     ['Lost Jobs of a run', count(MAX_LOST_JOBS), 'The run fails.'],
     [
       'Excluded source files that are checked for a generated header',

@@ -5,7 +5,6 @@ import { formatCause } from '#protocols/work/incomplete.ts';
 import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
-import { issueTextHash } from '#roles/policy/text-hash.ts';
 import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { createStepContext, pinToHead } from '../../../context/task/step-context.ts';
 import { recordAction } from '../../tables/record-action.ts';
@@ -17,6 +16,7 @@ import { DeveloperStateSchema } from '../legacy.ts';
 import { canDevelop } from '../prerequisites.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { type AskedPlaces, type PullAnswer, toAskedPlaces } from '../pull/places.ts';
+import { presentPullAsIssue } from '../pull/pull-as-issue.ts';
 import { countRounds, MAX_ROUNDS, toRoundAction } from '../pull/rounds.ts';
 import type { DeveloperState } from '../state.ts';
 import { FIX_REFUSALS } from '../texts.ts';
@@ -40,7 +40,6 @@ interface Fix {
 }
 
 const RESTART: StepResult<State> = { to: 'begin', state: null, skipCheckpoint: true };
-const MAX_DESCRIPTION_CHARS = 8_000;
 
 /**
  * Handles `/mindmesh fix` on a pull request that the developer did not open. Pushes a tested commit, made by a coding
@@ -86,12 +85,9 @@ async function begin(fix: Fix): Promise<StepResult<State>> {
   if (typeof request === 'string') return decline(request, fix);
   await recordAction(toRoundAction(event, toAskedPlaces(request)), work, parts);
   const obstacle = await findPushObstacle(pull, work, parts);
-  const { number, title } = pull;
-  const review = { ...request, number, generationId: '', paths: [] };
+  const review = { ...request, number: pull.number, generationId: '', paths: [] };
   if (obstacle !== undefined) return toSuggestions(review, pull, obstacle);
-  const description = pull.body.slice(0, MAX_DESCRIPTION_CHARS).toWellFormed();
-  const body = `This is a person's pull request. Change only what the review asks for. The beginning of its description:\n\n${description}`;
-  const issue = { number, title, body, textHash: issueTextHash({ title, body }) };
+  const issue = presentPullAsIssue(pull, "This is a person's pull request.");
   const tests = await loadProvenTests(pull, work, parts);
   const remarks = [...review.remarks, ...tests.map((test) => requestTest(test, parts.redact))];
   const task = fix.agents.buildTask({ pull, issue, review: { ...review, remarks } }, event);

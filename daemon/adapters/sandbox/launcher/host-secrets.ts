@@ -19,14 +19,13 @@ export async function readSecrets(
   { name, gitSecrets, envFromSecrets }: Pick<JobSpec, 'name' | 'gitSecrets' | 'envFromSecrets'>,
   dir: string | undefined,
 ): Promise<JobSecrets> {
-  const folders = dir === undefined ? [] : gitSecrets;
   const entries = await Promise.all(
-    folders.map(async (secret) => [secret, await readFolder(join(dir ?? '', secret))] as const),
+    gitSecrets.map(async (secret) => [secret, await readSecretFiles(dir, secret)] as const),
   );
   const git = Object.fromEntries(entries.filter(([, keys]) => Object.keys(keys).length > 0));
   const env: Record<string, string> = {};
   for (const { name: variable, secretName, secretKey } of envFromSecrets) {
-    const value = dir === undefined ? undefined : (await readFolder(join(dir, secretName)))[secretKey];
+    const value = (await readSecretFiles(dir, secretName))[secretKey];
     if (value === undefined) {
       const file = join(dir ?? '<jobs.secretsDir>', secretName, secretKey);
       throw new MeshError(
@@ -43,7 +42,10 @@ export async function readSecrets(
   return { git, env };
 }
 
-async function readFolder(dir: string): Promise<Record<string, string>> {
+/** Returns the values of a Secret by key; none if it does not exist. */
+export async function readSecretFiles(secretsDir: string | undefined, secret: string): Promise<Record<string, string>> {
+  if (secretsDir === undefined) return {};
+  const dir = join(secretsDir, secret);
   const names = await readdir(dir, { withFileTypes: true }).catch(() => []);
   const files = names.filter((entry) => !entry.isDirectory() && !entry.name.startsWith('..'));
   return Object.fromEntries(

@@ -2,6 +2,7 @@ import type * as z from 'zod';
 import type { OPERATOR_API } from '#protocols/api/operator-api.ts';
 import type { NEXT_CURSOR } from '#protocols/api/page.ts';
 import { PAGE_HEADER } from '#protocols/api/page-header.ts';
+import type { ErrorCode } from '#protocols/errors.ts';
 import { ROOT } from './root.ts';
 
 type Api = typeof OPERATOR_API;
@@ -45,6 +46,7 @@ const ENDPOINTS = {
   conversations: ['GET', '/v1/conversations'],
   runs: ['GET', '/v1/runs'],
   effects: ['GET', '/v1/effects'],
+  checkSchedule: ['GET', '/v1/schedule/check'],
   schedule: ['POST', '/v1/schedule'],
   usage: ['GET', '/v1/usage'],
   partners: ['GET', '/v1/partners'],
@@ -61,6 +63,12 @@ export type ApiRequest<N extends EndpointName> = Api[N] extends { readonly reque
   ? z.input<S>
   : Readonly<Record<string, never>>;
 
+/** The node's fixes for these errors address the author of a script. */
+const PAGE_FIXES: Readonly<Record<string, string>> = {
+  'request-invalid': 'Correct that field, and try again.',
+  'route-unknown': 'Reload the page, because the node may have been upgraded.',
+} satisfies Partial<Record<ErrorCode, string>>;
+
 /** An error response of the node, with its message and fix. */
 export class ApiError extends Error {
   readonly status: number;
@@ -70,18 +78,21 @@ export class ApiError extends Error {
 
   constructor(
     status: number,
-    { detail = '', fix = '', current }: Partial<Record<'detail' | 'fix' | 'current', string>>,
+    { code = '', detail = '', fix = '', current }: Partial<Record<'code' | 'detail' | 'fix' | 'current', string>>,
   ) {
     super(detail || `the node returned HTTP ${status}`);
     this.status = status;
-    this.fix = fix;
+    this.fix = PAGE_FIXES[code] ?? fix;
     this.current = current;
   }
 }
 
 /** The message and the fix, as sentences. */
 export function describeError(error: unknown): string {
-  const parts = error instanceof ApiError ? [error.message, error.fix] : [String(error)];
+  return error instanceof ApiError ? formatSentences(error.message, error.fix) : formatSentences(String(error));
+}
+
+export function formatSentences(...parts: readonly string[]): string {
   return parts
     .filter(Boolean)
     .map((part) => part.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()).replace(/\.?$/, '.'))

@@ -111,7 +111,6 @@ test('gitea / schedule / the form refuses a missing repository, and a task becom
   await page.getByLabel('Task').fill('Say how to run the tests\n\nIn TESTING.md.');
   for (const typed of ['acme/shpo', `${gitea.url}/acme/shpo`]) {
     await page.getByLabel('Repository').fill(typed);
-    await view.press('Schedule');
     await page
       .locator('form')
       .getByRole('alert')

@@ -9,6 +9,8 @@ import type { ObservedJob } from '../../../../roles/ports/runs/jobs.ts';
 import { eventId, runEndedRecord, runRequestedRecord, SLOT } from '../../../fakes/records.ts';
 import { runNode } from '../../../fakes/run-node.ts';
 
+const CHECKER = { check: () => assert.fail('no run is requested') };
+
 const task = RunTaskSchema.parse({
   kind: 'docs',
   spec: { repositoryUrl: 'https://github.com/acme/app', sourceBranch: 'main', githubUser: 'octocat' },
@@ -49,7 +51,7 @@ test('node / runs API / a run without a job shows what the log says', async () =
   const { core, host, replica, runtime, stop } = await setting();
   await replica.append(runRequestedRecord(1));
   await runtime.advance(10);
-  const [line] = (await composeRunsApi(core, host).runs({ limit: 10 })).items;
+  const [line] = (await composeRunsApi(core, CHECKER, host).runs({ limit: 10 })).items;
   assert.deepEqual([line?.phase, line?.message], ['Pending', undefined]);
   await stop();
 });
@@ -59,7 +61,7 @@ test('node / runs API / a node without coding agents has the log of a run that h
   await replica.append(runRequestedRecord(1));
   await runtime.advance(10);
   const blobs = { get: async () => Buffer.from('run: cloned\nrun: done\n') };
-  const api = composeRunsApi({ ...core, blobs, redact: String } as unknown as Core);
+  const api = composeRunsApi({ ...core, blobs, redact: String } as unknown as Core, CHECKER);
   const read = async () => Array.fromAsync(await api.runLogs({ run }, new AbortController().signal));
   await assert.rejects(read(), { code: 'run-elsewhere' });
   await replica.append(runEndedRecord(1, { output: BlobNameSchema.parse('a'.repeat(64)) }));
@@ -79,8 +81,8 @@ for (const { id, job, here } of CASES) {
     const told = async (desk: ReturnType<typeof composeRunsApi>) =>
       (await desk.runs({ limit: 10 })).items.map(({ phase, message = '' }) => [phase, message]);
     const behind = job === 'unknown' ? '' : `The run is queued for its branch, behind ${run}.`;
-    assert.deepEqual(await told(composeRunsApi(core, host)), [['Locked', behind], here]);
-    assert.deepEqual(await told(composeRunsApi(core)), [
+    assert.deepEqual(await told(composeRunsApi(core, CHECKER, host)), [['Locked', behind], here]);
+    assert.deepEqual(await told(composeRunsApi(core, CHECKER)), [
       ['Locked', ''],
       ['Running', ''],
     ]);

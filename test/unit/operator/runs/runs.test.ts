@@ -26,7 +26,11 @@ async function desk() {
 suite('operator / runs', () => {
   test('a run that somebody wants is an event of its repository, about the branch it will write to', async () => {
     const { disk, desk: runs } = await desk();
-    const { eventId, branch } = await runs.request(TASK, 'ada');
+    const { eventId, branch } = await runs.request(
+      TASK,
+      { check: async () => ({ problems: [], warnings: [] }) },
+      'ada',
+    );
     const record = (await recordsOn(disk)).find((each) => each.type === 'event');
     assert.ok(record?.type === 'event');
     const { id, kind, type, repository, subject, actor, data } = record.event;

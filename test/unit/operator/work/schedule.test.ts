@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createScheduledEvent, inferRepository, schedule } from '../../../../operator/work/schedule.ts';
+import { checkSchedule, createScheduledEvent, inferRepository, schedule } from '../../../../operator/work/schedule.ts';
 import { MeshEventSchema } from '../../../../protocols/events/event.ts';
+import { joinRunChecks, type RunCheck } from '../../../../protocols/work/run-check.ts';
 import { bootGeneral, recordsOn } from '../../../fakes/general-node.ts';
 import { distributionRecord } from '../../../fakes/records.ts';
 import { createPlatforms } from './platforms.ts';
@@ -69,8 +70,11 @@ test('operator / schedule / the answer says who does it, or only that the task i
     followers.add(listener);
     return () => followers.delete(listener);
   };
-  const ask = (more: object) =>
-    schedule(TASK, { org, partners, unique, ...more }, { journal, tables, platform, signal, runtime, onEvent });
+  const ask = (more: object, found: Partial<RunCheck> = {}) => {
+    const checker = { check: async () => joinRunChecks(found) };
+    const parts = { journal, tables, platform, signal, runtime, onEvent, checker };
+    return schedule(TASK, { org, partners, unique, ...more }, parts);
+  };
   const late = ask({ unique: 'late' });
   await runtime.advance(3_000);
   assert.deepEqual(Object.keys(JSON.parse(JSON.stringify(await late))), ['eventId', 'status', 'org', 'repository']);
@@ -85,19 +89,14 @@ test('operator / schedule / the answer says who does it, or only that the task i
   assert.ok(agent !== undefined && cluster !== undefined);
   assert.equal(followers.size, 0);
 
-  const doomed = { org, partners, unique: 'doomed', obstacle: 'jobs.host is off' };
   const before = (await recordsOn(tables)).length;
-  const refused = schedule({ ...TASK, ifRunnable: true }, doomed, {
-    journal,
-    tables,
-    platform,
-    signal,
-    runtime,
-    onEvent,
-  });
-  await assert.rejects(refused, { code: 'job-refused', message: /jobs.host is off/ });
+  const refused = ask({ unique: 'doomed' }, { problems: [{ problem: 'jobs.host is off', fix: 'Remove it.' }] });
+  await assert.rejects(refused, { code: 'job-refused', message: /jobs.host is off/, fix: /^Remove it\./ });
   assert.equal((await recordsOn(tables)).length, before);
-  const warned = ask(doomed);
+  const warned = ask({ unique: 'warned' }, { warnings: ['There will be no pull request.'] });
   await runtime.advance(3_000);
-  assert.match((await warned).warning ?? '', /jobs.host is off/);
+  assert.equal((await warned).warning, 'There will be no pull request.');
+  const parts = { tables, platform, signal, runtime, checker: { check: () => assert.fail('a partner is not asked') } };
+  const { warnings } = await checkSchedule({ ...TASK, org: 'globex' }, { org, partners, unique }, parts);
+  assert.match(warnings.join(), /^Not checked: the task, because globex decides/);
 });

@@ -45,6 +45,6 @@ export const runsRendering: Rendering<readonly RunLine[]> = {
 
 export const runRequestedRendering: Rendering<RunRequestResult> = {
   names: ({ eventId }) => [eventId],
-  table: ({ eventId, branch }) =>
-    `${sanitize(eventId)} will write to ${sanitize(branch)}\n  next: \`mindmesh explain ${sanitize(eventId)}\`, \`mindmesh runs -w\`\n`,
+  table: ({ eventId, branch, warning }) =>
+    `${sanitize(eventId)} will write to ${sanitize(branch)}\n${warning ? `  warning: ${sanitize(warning)}\n` : ''}  next: \`mindmesh explain ${sanitize(eventId)}\`, \`mindmesh runs -w\`\n`,
 };

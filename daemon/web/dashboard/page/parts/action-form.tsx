@@ -21,6 +21,8 @@ interface ActionFormProps {
   readonly class?: string;
   /** Where the input is stored. Default: by page, class and label. */
   readonly draftKey?: string;
+  /** The node would refuse the action, and the form says why. */
+  readonly isBlocked?: boolean;
   /** Shown before the submit button. */
   readonly buttons?: ComponentChildren;
   /** Uncontrolled fields, each with a name. */
@@ -64,7 +66,7 @@ export function ActionForm({ label, run, role = 'operator', buttons, children, .
       )}
       <footer>
         {buttons}
-        <button type="submit" class="main" disabled={isBusy || !hasRole(role)}>
+        <button type="submit" class="main" disabled={isBusy || props.isBlocked || !hasRole(role)}>
           {label}
         </button>
         {!hasRole(role) && <span class="quiet">Requires the {role} role.</span>}

@@ -79,8 +79,12 @@ suite('runs / sign in', async () => {
 
   test('without either token, git reports the reason', async (t) => {
     const { env } = await gatewayWith(t, {});
-    const said = await signedIn(API, `git credential fill 2>&1 <<<"url=${API}"`, { ...env, GITHUB_USER: 'ada' });
-    assert.match(said, /^It is not named\. .*Secret github-pat-ada.*key token$/m);
+    const said = await signedIn(API, `git credential fill 2>&1 <<<"url=${API}"`, {
+      ...env,
+      GITHUB_USER: 'ada',
+      TOKEN_STEPS: 'store one',
+    });
+    assert.match(said, /^It is not named\. Or use a token: store one$/m);
   });
 
   test('without an answer of the daemon, the first token opens its own repository alone', async () => {
@@ -102,8 +106,8 @@ suite('runs / sign in', async () => {
 
     test(`${address} without key and token asks for a key`, async () => {
       assert.match(
-        await signedIn(address, 'true', { ...GONE, GITHUB_USER: 'ada' }),
-        /create the Secret github-ssh-ada/,
+        await signedIn(address, 'true', { ...GONE, GITHUB_USER: 'ada', SSH_KEY_STEPS: 'store one' }),
+        /requires an SSH key: store one/,
       );
     });
   }

@@ -11,6 +11,7 @@ import type { RunEndedRecord } from '../../../../../protocols/records/run-record
 import { type LastPr, RunTaskSchema } from '../../../../../protocols/work/run.ts';
 import { MAX_RESUMES } from '../../../../../roles/general/workflow/session.ts';
 import type { Forge, ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
+import { lookupDevelopedPull } from '../../../../../roles/replica/tables/developed-pulls.ts';
 import { approvalRecord, sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
@@ -121,6 +122,8 @@ suite('general / coding run', () => {
     const intended = (await recorded(node, 'intended')).map((record) => record.type === 'intended' && record.target);
     const where = { repository: 'acme/trader', head: 'feature/task-1-implementation', base: 'main' };
     assert.deepEqual(intended, [where], 'where it goes was decided before the agent began');
+    const body = withMarker('', { hops: 1, key: effectKey(EVENT.id, SLOT, 'pull-request') });
+    assert.ok(lookupDevelopedPull({ ...OPEN, number: 1, body }, node.disk), 'the pull request counts as its own');
   });
 
   test('a change whose tests cannot be started is published as untested', async () => {
