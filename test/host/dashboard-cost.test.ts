@@ -62,14 +62,7 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     await lab.as('alice').push({ branch: by, files: { [`${by}.js`]: 'export const a = 1;\n' }, message: by });
     const number = await lab.as('alice').openPull({ head: by, title: by, body: 'Adds a constant.' });
     await awaitLine('pull-request', `acme/shop#${number}`);
-    // The first stays open, so its newest review is kept, and the one before expires.
-    if (number === 1) {
-      await awaitRest();
-      await lab.as('alice').push({ branch: by, files: { [`${by}.js`]: 'export const a = 2;\n' }, message: 'Again' });
-      const isReviewed = async () =>
-        (await client().usage({ by: 'pull-request' })).lines.some(({ name, calls }) => name !== '' && calls > 1);
-      await waitFor('the second review', isReviewed, WAIT_MS);
-    } else await lab.as('alice').merge(number);
+    await lab.as('alice').merge(number);
     await lab.deliveries.idle();
     await awaitRest();
   };
@@ -118,8 +111,6 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     await work('bob');
     await setClock(0);
     await awaitLine('asker', '(unknown)');
-    const hasExpired = async () => (await client().subject({ subject: 'acme/shop#1' })).reviews?.length === 1;
-    await waitFor('the first review to expire', hasExpired, WAIT_MS);
     await restartWith(PRICED.name);
     await work('eve');
     browser = await openBrowser();
@@ -174,7 +165,7 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     assert.equal(sums.size, 6);
   });
 
-  it('the page of a pull request whose events have expired has its sum from Cost', async () => {
+  it('a pull request has the same sum on its page, and an empty range blames no model', async () => {
     await follow('by pull request');
     const amount = await row(/^acme\/shop#1 /)
       .getByRole('cell')
@@ -183,7 +174,6 @@ describe('host / dashboard / cost on a store of 40 days', { timeout: 900_000 }, 
     const cost = view.page.url();
     await view.page.goto(new URL(`results/${encodeURIComponent('acme/shop#1')}`, cost).href);
     await view.page.locator('.byline').getByText(`${amount} for`).waitFor();
-    await view.page.getByRole('row', { name: /^Answers, expired events and other work \$/ }).waitFor();
     await view.page.goto(new URL('cost?hours=24&repository=acme/blog', cost).href);
     await view.page.getByText(/^No model calls for acme\/blog since .* 00:00 UTC\.$/).waitFor();
     assert.equal(await view.page.getByLabel('Range').locator('[aria-current]').innerText(), 'Today');

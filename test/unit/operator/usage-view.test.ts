@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { loadSubjectCost } from '../../../operator/results/subject-cost.ts';
 import { loadPullRequestUsage, loadUsageView } from '../../../operator/views/usage-view.ts';
 import { USAGE_GROUPS } from '../../../protocols/api/usage.ts';
 import { sumUsage } from '../../../protocols/display/usage-text.ts';
@@ -130,6 +131,8 @@ test('operator / usage / what a change cost is the sum of all that worked on it,
   draft.apply(cutUsage(records.slice(0, 3), draft));
   await node.disk.commit({ batches: [], ops: draft.ops() });
   assert.deepEqual([await told(), await readPages()], [lines, pages]);
+  const expired = { subject: 'acme/app#7', isPullRequest: true, work: [], read: [], now: NOW };
+  assert.deepEqual(await loadSubjectCost(expired, node.disk), { tokens: 2_200, nanoUsd: 420_000, isUnpriced: false });
 });
 
 test('operator / usage / an asker pays for the questions that generals asked for them, and for nothing else', async () => {
