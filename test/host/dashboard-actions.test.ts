@@ -231,24 +231,24 @@ test('host / dashboard / actions / a reason outlasts its card, and the dialog na
   await view.press('Back', dialog);
 });
 
-/** Ends the sign-in, and follows a link of the same person. */
-async function signInAgain(): Promise<void> {
+test('host / dashboard / actions / input outlasts the sign-in, also in a form', SLOW, async () => {
+  await fillSchedule();
   await view.context.clearCookies();
   await page.getByLabel('Token').waitFor();
   // Only the fragment changes, so the page is not loaded again.
   await page.goto(`${page.url()}${new URL((await client().signInLink()).url).hash}`);
-}
+  assert.equal(await page.getByLabel('Task').inputValue(), TYPED);
 
-test('host / dashboard / actions / input outlasts the sign-in, also in a form', SLOW, async () => {
+  // The token has another name than the link, so its input starts here.
+  await view.context.clearCookies();
+  await signIn();
+  await page.getByLabel('Task').waitFor();
   await showApprovals();
   await view.press('Deny', page.locator('.card').first());
   await dialog.getByRole('textbox').fill(TYPED);
-  await signInAgain();
+  await view.context.clearCookies();
+  await signIn();
   assert.equal(await dialog.getByRole('textbox').inputValue(), TYPED);
-
-  await fillSchedule();
-  await signInAgain();
-  assert.equal(await page.getByLabel('Task').inputValue(), TYPED);
 });
 
 test(
