@@ -1,15 +1,16 @@
 import * as z from 'zod';
 import { computeDigest } from '#protocols/ids.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { loadSubjectActions } from '#roles/replica/queries/subject-actions.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode } from '../../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
+import type { AgentParts } from '../../../context/task/agent-parts.ts';
 import { countNewSkips } from '../../../repository/testing/skipped.ts';
 import { formatTestReport, formatTestSetup, formatTestTable } from '../../../repository/testing/summary.ts';
 import { withNumber } from '../../tables/issue-plan.ts';
 import { recordAction } from '../../tables/record-action.ts';
 import { formatUnconfirmed } from '../doubts/texts.ts';
-import type { AssignedTask, PublishParts } from '../publish.ts';
 import type { DeveloperState } from '../state.ts';
 
 /** A commit of a pull request. */
@@ -29,8 +30,8 @@ type Report = z.infer<typeof REPORT.schema>;
 export async function recordReportedTests(
   commit: TestedCommit,
   state: DeveloperState,
-  work: AssignedTask,
-  parts: PublishParts,
+  work: TaskContext,
+  parts: AgentParts,
 ): Promise<void> {
   const payload = { ...commit, at: Date.parse(work.event.time), ...digestResults(state, parts.redact) };
   await recordAction({ type: REPORT.type, name: 'tests', payload }, work, parts);
@@ -40,8 +41,8 @@ export async function recordReportedTests(
 export async function formatChangedTests(
   commit: TestedCommit,
   state: DeveloperState,
-  work: AssignedTask,
-  parts: PublishParts,
+  work: TaskContext,
+  parts: AgentParts,
 ): Promise<string> {
   const { redact } = parts;
   const { tests = [], lacking = [] } = state;
@@ -72,8 +73,8 @@ export async function formatChangedTests(
 async function loadEarlierReports(
   { number, sha }: TestedCommit,
   { issue }: DeveloperState,
-  { event }: AssignedTask,
-  { tables }: PublishParts,
+  { event }: TaskContext,
+  { tables }: AgentParts,
 ): Promise<Report[]> {
   const subjects = [...new Set([issue.number, number])].map((each) => withNumber(event.subject, each));
   const reports = await Array.fromAsync(subjects, (subject) => loadSubjectActions(subject, REPORT, tables));
