@@ -10,6 +10,7 @@ import { serveEditors } from '../../daemon/adapters/mesh/editors.ts';
 import { SignInPeers } from '../../daemon/web/http/auth/sign-in-peers.ts';
 import { OrgDoctor } from '../../operator/org-doctor.ts';
 import { RoutesInForce } from '../../operator/routes/routes-in-force.ts';
+import { RunChecker } from '../../operator/runs/run-checker.ts';
 import { LIMITS, PROTOCOLS, type ProtocolId, TOPICS } from '../../protocols/names.ts';
 import { decodeFrame, encodeFrame } from '../../protocols/wire/frames.ts';
 import { LentCodes } from '../../roles/border/lent-codes.ts';
@@ -118,6 +119,11 @@ before(async () => {
     relayCodeRequests(codeParts);
     const { card } = memberOf('any').presence;
     new OrgDoctor({ card, mesh, runtime, roster: { members }, redact: String, checkSelf, listNodes: unused });
+    const checkHost = async () => {
+      callersChecked++;
+      return { problems: [], warnings: [] };
+    };
+    new RunChecker({ card, mesh, runtime, roster: { members }, redact: String, checkHost });
     const findWriterRefusal = () => {
       callersChecked++;
       return { reason: 'not-opted-in', problem: 'definitions.from is empty', fix: '' } as const;
