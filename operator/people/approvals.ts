@@ -40,6 +40,8 @@ export interface ApprovalsParts {
   readonly isWanted: (repository: string) => boolean;
 }
 
+type ApprovedText = Pick<ApprovalLine, 'subject' | 'textHash'>;
+
 const DEFAULT_OPERATOR = 'operator';
 
 /** Approval requests and their decisions. A decision is a record and applies to exactly one text. */
@@ -77,9 +79,24 @@ export class Approvals {
     // Of two decisions that arrive at once, the second must see the first.
     return this.#deciding.run(subject.toLowerCase(), async () => {
       const lines = await this.#listRequested(true, subject);
+      if (request.verdict === 'denied') lines.push(...(await this.#listInDevelopment(subject)));
       const line = await this.#findSeen({ ...request, subject }, lines);
       return this.#record(line ?? selectRequest(lines, subject, request.hash), request);
     });
+  }
+
+  /** A request ends when its build begins, but the approval can be withdrawn as long as that stops something. */
+  async #listInDevelopment(subject: string): Promise<ApprovalLine[]> {
+    const { tables, runtime } = this.#parts;
+    const conversation = getConversation(subject, tables);
+    if (conversation?.status !== 'in_development' || !conversation.textHash) return [];
+    const { textHash, code, eventId, slot, issue_number: number, updated_at: at } = conversation;
+    const what = `development of issue #${number}`;
+    const request = { subject, textHash, code: code?.slice(0, CODE_DIGITS), what, eventId, slot, at };
+    const decision = this.#getLastDecision(request);
+    if (decision?.verdict !== 'approved') return [];
+    const stops = await this.#buildStops(request, DEFAULT_OPERATOR, timestamp(runtime));
+    return stops.length === 0 ? [] : [{ ...request, ...toDecisionFields(decision) }];
   }
 
   /** Returns the request whose revision the person saw, if they name one. @throws MeshError `state-changed` */
@@ -122,7 +139,7 @@ export class Approvals {
     return `${line.state}-${computeDigest([line.textHash, line.code ?? '', String(at), verdict, by, reason], 8)}`;
   }
 
-  #getLastDecision({ subject, textHash }: ApprovalLine): Row<'approvals'> | undefined {
+  #getLastDecision({ subject, textHash }: ApprovedText): Row<'approvals'> | undefined {
     return getRow(this.#parts.tables, 'approvals', tableKey(subject, textHash));
   }
 
@@ -154,18 +171,19 @@ export class Approvals {
     };
     const records: NewRecord[] = [{ type: 'approval', at, ...approval }];
     const isRepeat = line.state === verdict && (reason ?? line.reason) === line.reason;
-    if (ready?.textHash === line.textHash)
-      records.push(await this.#buildEvent(ready, { decision: approval, isRepeat, at }));
+    const conversation = getConversation(line.subject, this.#parts.tables);
+    const isWithdrawal = verdict === 'denied' && line.state === 'approved';
+    if (conversation?.textHash === line.textHash && (ready !== undefined || isWithdrawal))
+      records.push(await this.#buildEvent(conversation, { decision: approval, isRepeat, at }));
     // In one commit: after a crash in between, the text would be neither pending nor built.
     await Promise.all(records.map((record) => this.#parts.journal.append(record)));
-    if (verdict === 'denied') await this.#stopDevelopment(line, by, at);
+    if (verdict === 'denied')
+      for (const record of await this.#buildStops(line, by, at)) await this.#parts.journal.append(record);
     return { ...line, state: verdict, saidAt: at, ...decision };
   }
 
-  async #stopDevelopment({ subject, textHash }: ApprovalLine, actor: string, at: number): Promise<void> {
-    const stop = { subject, actor, time: new Date(at).toISOString() };
-    for (const record of await buildStopRecords(stop, { at, textHash }, this.#parts))
-      await this.#parts.journal.append(record);
+  #buildStops({ subject, textHash }: ApprovedText, actor: string, at: number): Promise<NewRecord[]> {
+    return buildStopRecords({ subject, actor, time: new Date(at).toISOString() }, { at, textHash }, this.#parts);
   }
 
   /** Prefers the URL that the forge reported, because this node may not be configured for that forge. */

@@ -105,10 +105,9 @@ for (const first of ['Approve', 'Deny'] as const) {
       await click();
       const anyway = await awaitRefusal(second, new RegExp(`${subject} was ${VERDICTS[first]} by bob`));
       assert.deepEqual(await read(subject), [VERDICTS[first], 'bob', first === 'Deny' ? 'Bob’s reason' : undefined]);
-      // The request has ended with the start of the build.
-      if (first === 'Approve') assert.equal(await anyway.count(), 0);
+      if (first === 'Approve' && second === 'Approve') assert.equal(await anyway.count(), 0);
       else {
-        await ada.dialog.getByText('Bob’s reason').waitFor();
+        if (first === 'Deny') await ada.dialog.getByText('Bob’s reason').waitFor();
         if (second === 'Approve') await ada.view.checkLooks('decision-refused');
         await ada.view.confirm(`${second} anyway`);
         await ada.view.said(new RegExp(`^(Approved|Denied):? ${subject}`));
@@ -117,6 +116,14 @@ for (const first of ['Approve', 'Deny'] as const) {
           'ada',
           second === 'Deny' ? 'Ada’s reason' : undefined,
         ]);
+      }
+      if (first === 'Approve' && second === 'Deny') {
+        const isStopped = async () => (await client().sessions({})).every((line) => line.subject !== subject);
+        await waitFor('the build to stop', isStopped);
+        const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
+        const list = () => scene.story.lab.as('alice').all(route, { issue_number: Number(subject.split('#')[1]) });
+        const isPosted = async () => (await list()).some(({ body }) => String(body).includes('Ada’s reason'));
+        await waitFor('the reason on the issue', isPosted);
       }
       assert.deepEqual(await read(next.subject), ['open', undefined, undefined]);
       await ada.page.mouse.move(0, 0);

@@ -73,7 +73,9 @@ const PAGE_FIXES: Readonly<Record<string, string>> = {
 export class ApiError extends Error {
   readonly status: number;
   readonly fix: string;
-  /** Set if a decision was refused because its object has changed: the `seen` with which to decide anyway. */
+  /** A decision was refused because its object has changed. */
+  readonly isStateChanged: boolean;
+  /** The `seen` with which to decide anyway; undefined if nothing is left to decide. */
   readonly current: string | undefined;
 
   constructor(
@@ -83,6 +85,7 @@ export class ApiError extends Error {
     super(detail || `the node returned HTTP ${status}`);
     this.status = status;
     this.fix = PAGE_FIXES[code] ?? fix;
+    this.isStateChanged = code === 'state-changed';
     this.current = current;
   }
 }

@@ -29,8 +29,8 @@ interface ActionButtonProps {
 }
 
 interface OpenAction extends ActionButtonProps {
-  /** Why the node refused the action, and the state with which the person can decide anyway. */
-  readonly refusal?: { readonly text: string; readonly current: string };
+  /** Why the node refused the action, and the state with which the person can decide anyway, if they can. */
+  readonly refusal?: { readonly text: string; readonly current?: string };
 }
 
 /** The action whose dialog is open, as it was at the click. It outlives its button, which a live update may remove. */
@@ -49,7 +49,8 @@ async function runOrAsk(action: OpenAction, input: string): Promise<void> {
     await action.run(input, action.refusal?.current);
     if (opened.value === action) opened.value = undefined;
   } catch (error) {
-    if (!(error instanceof ApiError) || error.current === undefined) throw error;
+    if (!(error instanceof ApiError) || !error.isStateChanged) throw error;
+    if (error.current === undefined && opened.value !== action) throw error;
     opened.value = { ...action, refusal: { text: describeError(error), current: error.current } };
   }
 }
@@ -83,7 +84,8 @@ export function ActionDialog() {
   const action = opened.value;
   if (action === undefined) return null;
   const { children, role, confirm, asks, isOptional = false, shown, refusal } = action;
-  const label = refusal ? `${children} anyway` : children;
+  const label = refusal?.current ? `${children} anyway` : children;
+  const isOver = refusal !== undefined && refusal.current === undefined;
   const draftKey = `${location.pathname} ${children} ${confirm}`;
   // Escape keeps the input for the next time.
   const close = () => {
@@ -104,8 +106,8 @@ export function ActionDialog() {
   };
   return (
     <Dialog title={label} close={close}>
-      <ActionForm label={label} role={role} draftKey={draftKey} buttons={back} run={submit}>
-        {refusal && <Refusal key={refusal.current} text={refusal.text} />}
+      <ActionForm label={label} role={role} draftKey={draftKey} isBlocked={isOver} buttons={back} run={submit}>
+        {refusal && <Refusal key={refusal.text} text={refusal.text} />}
         {confirm && (
           <p>
             <CodeText>{confirm}</CodeText>

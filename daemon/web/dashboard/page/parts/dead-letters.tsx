@@ -99,7 +99,7 @@ function LetterGroup({ cause, letters }: DeadLettersProps & { readonly cause: No
           </ActionButton>
         )}
         <ActionButton
-          confirm={`Removes all ${count(cause.count, 'task')} of ${formatRepositories(letters)} from the dead-letter queue. They stay in the log.`}
+          confirm={`Removes the tasks of ${formatRepositories(letters)} with this cause from the dead-letter queue. They stay in the log.`}
           run={order('dropAll', 'Dropped')}
         >
           Drop all
