@@ -68,7 +68,7 @@ export function composeHostCheck(
 
   return async ({ task, repository, requester }, signal) => {
     // Without a sandbox, a node runs only what was requested from itself.
-    const obstacle = host.obstacle?.() ?? (host.isBare && requester !== card.peer ? NO_SANDBOX : undefined);
+    const obstacle = (await host.obstacle?.()) ?? (host.isBare && requester !== card.peer ? NO_SANDBOX : undefined);
     const problems = obstacle ? [{ ...obstacle, problem: `on ${card.name}, ${obstacle.problem}` }] : [];
     return joinRunChecks({ problems }, await checkCredential(task, repository, signal));
   };

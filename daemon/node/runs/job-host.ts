@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
 import { isRequestedHere } from '#agents/runs/controller/requested-here.ts';
-import { MeshError } from '#protocols/errors.ts';
+import { asMeshError, MeshError } from '#protocols/errors.ts';
 import { parseQuantity } from '#protocols/settings/units.ts';
 import type { RunProblem } from '#protocols/work/run-check.ts';
 import type { Jobs } from '#roles/ports/runs/jobs.ts';
@@ -18,7 +18,7 @@ export interface JobHost {
   /** Agents are processes of this node without a sandbox, because there is no bubblewrap. */
   readonly isBare?: boolean;
   /** Why a job would fail here at once; undefined if no obstacle is known. */
-  readonly obstacle?: () => RunProblem | undefined;
+  readonly obstacle?: () => Promise<RunProblem | undefined>;
   /** Absent if no job can start. */
   readonly readSecret?: Kube['readSecret'];
 }
@@ -37,7 +37,7 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
   const found = hasModels ? findHostProblem(config, kube) : NO_MODEL;
   if (found !== undefined) {
     core.runtime.log.info(found, 'coding agents are disabled on this node');
-    return { jobs: createRefusingJobs(found), steps: kube?.steps ?? [], obstacle: () => found };
+    return { jobs: createRefusingJobs(found), steps: kube?.steps ?? [], obstacle: async () => found };
   }
   if (kube !== undefined) return kube;
   const { ProcessJobs } = await import('../../adapters/sandbox/launcher/process-jobs.ts');
@@ -45,7 +45,10 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
   const { jobs: settings, node } = config;
   const isBare = !isInstalled('bwrap');
   const [agent = ''] = resolveAgent(config).split(' ');
-  const obstacle = () => (isInstalled(agent) ? undefined : describeMissingAgent(agent));
+  const obstacle = async () => {
+    if (!isInstalled(agent)) return describeMissingAgent(agent);
+    return isBare ? undefined : findSandboxProblem(agent);
+  };
   const { card, store } = core;
   const jobs = new ProcessJobs({
     dir: resolveWorkspaceFolder(node.dataDir),
@@ -99,6 +102,17 @@ function describeMissingAgent(agent: string): RunProblem {
     problem: `the program ${agent} was not found in the node's PATH`,
     fix: `${install} there, or set \`jobs.agent\` and restart the node.`,
   };
+}
+
+async function findSandboxProblem(agent: string): Promise<RunProblem | undefined> {
+  const { resolveJobPaths } = await import('../../adapters/sandbox/launcher/programs.ts');
+  try {
+    await resolveJobPaths([], [agent]);
+    return undefined;
+  } catch (error) {
+    const { message, fix } = asMeshError(error);
+    return { problem: message, fix };
+  }
 }
 
 function isInstalled(program: string): boolean {

@@ -10,10 +10,8 @@ import {
   type SandboxPaths,
 } from '../shared/bubblewrap-args.ts';
 import type { JobDirectories } from './job-directories.ts';
-import type { MountedProgram } from './programs.ts';
+import { PROGRAMS_DIR } from './programs.ts';
 
-/** Directory in the sandbox with links to the agent's programs. */
-const PROGRAMS_DIR = '/opt/agent';
 /** Read after the agent has ended. */
 const LEFT_FILE = `${JOB_PATHS.STATE_DIR}/left`;
 
@@ -26,14 +24,13 @@ export interface JobInput {
 
 export interface JobArgs extends JobInput {
   readonly places: SandboxPaths;
-  readonly programs: readonly MountedProgram[];
 }
 
 /**
  * Returns the arguments of bubblewrap. The job's directories are mounted where `container.sh` expects them, and the job has
  * the machine's network, for git and the model gateway.
  */
-export function buildJobArgs({ order, fromSecrets, folders, places, programs }: JobArgs): string[] {
+export function buildJobArgs({ order, fromSecrets, folders, places }: JobArgs): string[] {
   const { CONFIG_DIR, WORKSPACE_DIR, STATE_DIR, GIT_SECRETS_DIR } = JOB_PATHS;
   const mounts = [
     '--ro-bind',
@@ -54,14 +51,6 @@ export function buildJobArgs({ order, fromSecrets, folders, places, programs }: 
     '--bind',
     folders.tmp,
     '/tmp',
-    ...programs.flatMap(({ name, program, mountPath }) => [
-      '--ro-bind',
-      mountPath,
-      mountPath,
-      '--symlink',
-      program,
-      `${PROGRAMS_DIR}/${name}`,
-    ]),
   ];
   const env = {
     ...buildCaEnv(order, CONFIG_DIR),

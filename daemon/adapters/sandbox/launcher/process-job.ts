@@ -8,7 +8,6 @@ import { buildBareEnv, buildJobArgs, buildJobCommand } from './job-args.ts';
 import { type JobDirectories, readResultFile } from './job-directories.ts';
 import { describeJobEnd, type JobLimits, type KillReason } from './job-end.ts';
 import type { JobOutput } from './job-output.ts';
-import type { MountedProgram } from './programs.ts';
 
 export interface ProcessJobOptions {
   readonly order: JobSpec;
@@ -16,7 +15,6 @@ export interface ProcessJobOptions {
   readonly fromSecrets: Readonly<Record<string, string>>;
   /** Absent: the job runs without a sandbox. */
   readonly places: SandboxPaths | undefined;
-  readonly programs: readonly MountedProgram[];
   readonly bounds: JobLimits;
   readonly user: number | undefined;
   /** Shared by all jobs of this node. */

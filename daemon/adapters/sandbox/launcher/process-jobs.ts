@@ -3,12 +3,11 @@ import type { Trust } from '#protocols/events/event.ts';
 import type { RunId } from '#protocols/work/run.ts';
 import type { JobName, JobSpec, Jobs, ObservedJob } from '#roles/ports/runs/jobs.ts';
 import { killOrphans } from '../shared/orphans.ts';
-import { resolveSandboxPaths } from '../shared/sandbox-paths.ts';
 import { type JobSecrets, readSecrets } from './host-secrets.ts';
 import { JobRoot } from './job-directories.ts';
 import { JobOutput } from './job-output.ts';
 import { ProcessJob } from './process-job.ts';
-import { findProgram } from './programs.ts';
+import { resolveJobPaths } from './programs.ts';
 
 export interface ProcessJobsOptions {
   /** Parent of the jobs' directories: outside the node's data, on a disk. */
@@ -185,8 +184,7 @@ export class ProcessJobs implements Jobs {
     const { order, secrets, output } = job;
     const { hidden, programs, memoryBytes, isOwn } = this.#options;
     const folders = await this.#root.createFolders(order, secrets.git);
-    const found = await Promise.all(programs.map((name) => findProgram(name, process.env.PATH ?? '')));
-    const places = isOwn === undefined ? await resolveSandboxPaths(hidden) : undefined;
+    const places = isOwn === undefined ? await resolveJobPaths(hidden, programs) : undefined;
     // The job may have been removed in the meantime.
     if (!this.#isOpen || this.#jobs.get(order.name) !== job) return undefined;
     job.work = new ProcessJob(
@@ -197,7 +195,6 @@ export class ProcessJobs implements Jobs {
         fromSecrets: secrets.env,
         user: this.#user,
         mark: this.#options.dir,
-        programs: found.filter((program) => program !== undefined),
         bounds: { deadlineMs: order.deadlineMs, memoryBytes, processes: MAX_PROCESSES, outputBytes: MAX_OUTPUT_BYTES },
       },
       { output },

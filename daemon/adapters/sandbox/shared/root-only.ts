@@ -2,7 +2,8 @@ import { execFile } from 'node:child_process';
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { PRIVATE_MOUNTS } from './bubblewrap-args.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { MOUNT_POINT, PRIVATE_MOUNTS } from './bubblewrap-args.ts';
 
 const PROGRAM_TIMEOUT_MS = 5_000;
 
@@ -18,6 +19,20 @@ export async function findRootOnlyPart(path: string): Promise<string | undefined
     if (((await stat(part)).mode & 0o001) === 0) return part;
   }
   return undefined;
+}
+
+/**
+ * Returns whether root must mount a program for a sandbox.
+ * @throws MeshError `sandbox-missing` if that would not help, or is not allowed
+ */
+export async function needsRootMount(path: string, name: string): Promise<boolean> {
+  const closed = await findRootOnlyPart(path);
+  if (closed === undefined) return false;
+  // A mount changes no mode, and the mount point hides what is below it.
+  if (closed !== path && !path.startsWith(`${MOUNT_POINT}/`) && (await canMount())) return true;
+  const problem = `commands do not run as root, and only root may access ${closed}, so they cannot run ${name}`;
+  const fix = `Install ${name} where every user may read and execute it, such as below /opt, or run mindmesh as another user.`;
+  throw new MeshError('sandbox-missing', { problem }, { fix });
 }
 
 /** Returns whether this process may mount. Root in a container often may not. */

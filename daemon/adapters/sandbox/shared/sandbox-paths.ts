@@ -1,7 +1,6 @@
 import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
-import { MeshError } from '#protocols/errors.ts';
-import { MOUNT_POINT, type SandboxPaths } from './bubblewrap-args.ts';
-import { canMount, findRootOnlyPart } from './root-only.ts';
+import type { SandboxPaths } from './bubblewrap-args.ts';
+import { needsRootMount } from './root-only.ts';
 
 const ROOTS = ['/bin', '/sbin', '/lib', '/lib32', '/lib64', '/libx32'];
 
@@ -20,13 +19,5 @@ export async function resolveSandboxPaths(hidden: readonly string[]): Promise<Sa
   // Distributions keep the settings of each JDK there.
   const etc = (await readdir('/etc').catch(() => [])).filter((name) => /^java(?:-\d+-openjdk)?$/.test(name));
   const node = await realpath(process.execPath);
-  const closed = await findRootOnlyPart(node);
-  // A mount changes no mode, and the mount point hides what is below it.
-  if (closed !== undefined && (closed === node || node.startsWith(`${MOUNT_POINT}/`) || !(await canMount()))) {
-    const problem = `commands do not run as root, and only root may access ${closed}, so they cannot run Node`;
-    const fix =
-      'Install Node where every user may read and execute it, such as below /opt, or run mindmesh as another user.';
-    throw new MeshError('sandbox-missing', { problem }, { fix });
-  }
-  return { node, isNodeRootOnly: closed !== undefined, roots, etc, hidden: real };
+  return { node, isNodeRootOnly: await needsRootMount(node, 'Node'), roots, etc, hidden: real };
 }
