@@ -102,6 +102,9 @@ describe('runs of a mesh without a cluster', () => {
     made.mesh.start('orchestrator');
 
     await waitFor('the node is back', async () => (await made.mesh.status('orchestrator')).ready, LONG_MS);
+    // Between two attempts, the output starts with a line that says so.
+    const hasBegun = ({ attempt, phase }: RunLine) => attempt === 3 && phase !== 'Locked' && phase !== 'Pending';
+    await waitFor('its third attempt', () => line(hasBegun), LONG_MS);
     const logs = (follow: boolean) =>
       textOf(client().runLogs({ run: running?.run ?? '', follow }, AbortSignal.timeout(LONG_MS)));
     const said = await logs(true);
