@@ -116,9 +116,11 @@ function describeQuestion({ causationid, data: { question } }: MeshEvent): Pick<
   };
 }
 
-function readTaskText({ data: { run, issue, lentTo } }: MeshEvent, { runs = [] }: ExplainFacts): string | undefined {
+function readTaskText({ data }: MeshEvent, { runs = [] }: ExplainFacts): string | undefined {
+  const { run, issue, pullRequest, comment, review, lentTo } = data;
   // Viewers may not read what partners sent.
   if (lentTo !== undefined) return undefined;
+  if (runs.length > 0 && (pullRequest || issue?.isPullRequest)) return (comment ?? review)?.body || undefined;
   const spec = run?.kind === 'code' ? run.spec : undefined;
   const { title, body } = spec?.issue ?? (runs.length > 0 ? issue : undefined) ?? {};
   return [title, body, spec?.promptModification].filter(Boolean).join('\n') || undefined;

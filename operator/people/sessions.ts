@@ -122,7 +122,7 @@ export class SessionService {
       kind,
       subject,
       attempts,
-      since,
+      since: (state !== 'go' && getRow(tables, 'session_orders', tableKey(eventId, slot))?.newest?.at) || since,
       said: said.length,
       state: state === 'go' ? (line.hold ?? line.state) : state,
       ...(state !== 'go' && { by }),

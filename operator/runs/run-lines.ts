@@ -1,9 +1,11 @@
 import type { RunLine } from '#protocols/api/run.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { deriveRunId, PHASE_BY_OUTCOME, type RunPhase } from '#protocols/work/run.ts';
+import { getEventTitle } from '#roles/policy/title.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { isSuspended } from '#roles/replica/queries/session-orders.ts';
-import { readRecord } from '#roles/replica/queries/stored-records.ts';
+import { loadStoredEvent, readRecord } from '#roles/replica/queries/stored-records.ts';
 import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { getTaskUsage } from '#roles/replica/tables/usage.ts';
 
@@ -51,9 +53,18 @@ export async function describeRuns(
   const lines = rows.map(async (row) => {
     const line = toRunLine(row, parts.tables);
     if (line === undefined) return [];
-    if (row.ended === undefined) return [{ ...line, ...statusOf?.(row) }];
+    const title = await loadTitle(row.eventId, parts);
+    if (row.ended === undefined) return [{ ...line, title, ...statusOf?.(row) }];
     const message = (await readRecord(row.ended, 'run-ended', parts))?.message;
-    return [{ ...line, message }];
+    return [{ ...line, title, message }];
   });
   return (await Promise.all(lines)).flat();
+}
+
+async function loadTitle(eventId: EventId, parts: DescribeRunsParts): Promise<string | undefined> {
+  const event = await loadStoredEvent(eventId, parts);
+  // Viewers may not read what partners sent.
+  if (event === undefined || event.data.lentTo !== undefined) return undefined;
+  const title = getEventTitle(event);
+  return title === event.type ? undefined : title;
 }

@@ -57,6 +57,8 @@ export const RunLineSchema = z.object({
   /** When the run entered this phase. */
   since: z.int(),
   repository: IdSchema,
+  /** Title of its task, issue or pull request. */
+  title: z.string().optional(),
   branches: z.array(z.string()),
   cluster: z.string(),
   attempt: z.int(),

@@ -45,7 +45,8 @@ async function openForm(): Promise<void> {
 const findRefusal = (text: string) => view.page.locator('form').getByRole('alert').filter({ hasText: text });
 
 test('gitea / schedule / after init, the form refuses with steps that lead to a pull request', SLOW, async () => {
-  await chmod(agents, 0o711);
+  // Like root's home, where npm installs with nvm.
+  await chmod(agents, 0o700);
   await writeFile(join(agents, 'pi'), AGENT, { mode: 0o755 });
   home.env.PATH = `${agents}:${home.env.PATH}`;
   await openForm();
@@ -93,6 +94,9 @@ test('gitea / schedule / a coding agent answers requests on the pull request, an
     await home.until('an answer', async () => (await listAnswers()).length > index, WAIT_MS);
     const told = await readTold(head?.ref ?? '');
     assert.ok(told.includes(body.split(' ').at(-1) ?? '') && told.includes('One line is enough.'), told);
+    const [run = assert.fail()] = await connect(home).runs({ all: true });
+    assert.ok(run.title?.includes(TITLE), run.title);
+    assert.equal((await connect(home).explain(run.eventId)).taskText, body);
   }
   assert.equal((await listOwn('shop/pulls')).length, 1);
 });

@@ -62,7 +62,7 @@ function RunDetails({ run: line }: { readonly run: RunLine }) {
               view event
             </a>,
           ],
-          ['Editor', !isFinished && <code key="editor">mindmesh runs editor {run}</code>],
+          ['Editor (Kubernetes only)', !isFinished && <code key="editor">mindmesh runs editor {run}</code>],
         ]}
       />
       <SessionActions id={eventId} slot={slot} actions={actions} hasRun />

@@ -110,7 +110,7 @@ function Runs() {
   );
 }
 
-function renderRunRow({ run, kind, repository, branches, phase, since, cluster, message, usage }: RunLine) {
+function renderRunRow({ run, kind, title, repository, branches, phase, since, cluster, message, usage }: RunLine) {
   return (
     <a class="row" href={buildHref('runs', run)}>
       <span class="title named">
@@ -118,8 +118,8 @@ function renderRunRow({ run, kind, repository, branches, phase, since, cluster, 
       </span>
       <State is={phase} />
       <span class="about">
-        {kind} · <Text>{message ?? branches.join(', ')}</Text> · {cluster}
-        {usage && ` · ${formatUsageCost(usage, formatDollars)}`}
+        {usage && `${formatUsageCost(usage, formatDollars)} · `}
+        <Text>{[title ?? kind, message ?? branches.join(', '), cluster].join(' · ')}</Text>
       </span>
       <Ago at={since} />
     </a>
