@@ -13,6 +13,15 @@ export interface MergedText {
   readonly isConflict: boolean;
 }
 
+export interface Excerpt {
+  /** The numbers of its first and last line, counted from 1. */
+  readonly first: number;
+  readonly last: number;
+  readonly text: string;
+}
+
+type Lines = readonly string[];
+
 const MARKERS = {
   ours: '<<<<<<< this pull request',
   old: '||||||| before both',
@@ -28,8 +37,10 @@ export function mergeTexts({ old, ours, theirs }: MergeSides): MergedText {
   if (ours === theirs || theirs === old) return { text: ours, isConflict: false };
   if (ours === old) return { text: theirs, isConflict: false };
   const [before, left, right] = [splitLines(old), splitLines(ours), splitLines(theirs)];
+  // An edit that resolves a conflict must match its markers too, so they end as the file's own lines do.
+  const lineEnd = (ours ?? theirs)?.includes('\r\n') ? '\r\n' : '\n';
   if (ours === undefined || theirs === undefined)
-    return { text: formatConflict(left, before, right), isConflict: true };
+    return { text: formatConflict([left, before, right], lineEnd), isConflict: true };
   const [inLeft, inRight] = [mapLineIndexes(before, left), mapLineIndexes(before, right)];
   const parts: string[] = [];
   let isConflict = false;
@@ -42,7 +53,7 @@ export function mergeTexts({ old, ours, theirs }: MergeSides): MergedText {
     const [mine, base, other] = stretch.map((lines) => lines.join(''));
     const agreed = mine === other || other === base ? mine : mine === base ? other : undefined;
     isConflict ||= agreed === undefined;
-    parts.push(agreed ?? formatConflict(...stretch), before[i] ?? '');
+    parts.push(agreed ?? formatConflict(stretch, lineEnd), before[i] ?? '');
     from = { before: i + 1, left: l + 1, right: r + 1 };
   }
   return { text: parts.join(''), isConflict };
@@ -50,15 +61,37 @@ export function mergeTexts({ old, ours, theirs }: MergeSides): MergedText {
 
 /** Whether a marker of `mergeTexts` remains. `=======` alone does not count: it may underline a heading. */
 export function hasConflictMarker(text: string): boolean {
-  return text.split(/\r?\n/).some((line) => [MARKERS.ours, MARKERS.old, MARKERS.theirs].includes(line));
+  return splitLines(text).some((line) => findMarker(line) !== undefined);
+}
+
+/** Returns the conflicts that remain in a text, with the lines around them. Excerpts that would overlap are joined. */
+export function excerptConflicts(text: string, surroundingLines: number): Excerpt[] {
+  const lines = splitLines(text);
+  const ranges: { from: number; to: number }[] = [];
+  let isInside = false;
+  for (const [at, line] of lines.entries()) {
+    const marker = findMarker(line);
+    if (marker === undefined && !isInside) continue;
+    isInside = marker !== MARKERS.theirs;
+    const [from, to] = [Math.max(0, at - surroundingLines), Math.min(lines.length, at + 1 + surroundingLines)];
+    const last = ranges.at(-1);
+    if (last !== undefined && from <= last.to) last.to = to;
+    else ranges.push({ from, to });
+  }
+  return ranges.map(({ from, to }) => ({ first: from + 1, last: to, text: lines.slice(from, to).join('') }));
+}
+
+function findMarker(line: string): string | undefined {
+  const content = line.replace(/\r?\n$/, '');
+  return [MARKERS.ours, MARKERS.old, MARKERS.theirs].find((marker) => marker === content);
 }
 
 /** Each line keeps its ending. */
-function splitLines(text = ''): readonly string[] {
+function splitLines(text = ''): Lines {
   return text.match(/[^\n]*\n|[^\n]+/g) ?? [];
 }
 
-function formatConflict(ours: readonly string[], old: readonly string[], theirs: readonly string[]): string {
-  const join = (lines: readonly string[]) => lines.map((line) => (line.endsWith('\n') ? line : `${line}\n`)).join('');
-  return `${MARKERS.ours}\n${join(ours)}${MARKERS.old}\n${join(old)}${MARKERS.middle}\n${join(theirs)}${MARKERS.theirs}\n`;
+function formatConflict([ours, old, theirs]: readonly [Lines, Lines, Lines], lineEnd: string): string {
+  const lines = [MARKERS.ours, ...ours, MARKERS.old, ...old, MARKERS.middle, ...theirs, MARKERS.theirs];
+  return lines.map((line) => (line.endsWith('\n') ? line : line + lineEnd)).join('');
 }

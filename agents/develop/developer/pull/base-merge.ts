@@ -68,7 +68,7 @@ async function startMerge(state: Merging, work: AssignedTask, parts: DeveloperPa
   const { files, conflicts } = merged;
   const changes = toChanges(files, `Merge ${merge.branch} into ${state.base}`);
   const started = { ...review, merge: { ...merge, seeds: changes.length, conflicts: [...conflicts] } };
-  const next = { ...state, review: started, baseSha: merge.tip, changes, wanted: [...conflicts] };
+  const next = { ...state, review: started, baseSha: merge.tip, changes };
   const actions = [{ type: 'merged', name: 'merge', payload: { tip: merge.tip, files: files.size, conflicts } }];
   return { to: conflicts.length === 0 && merge.isAlone === true ? 'try' : 'write', state: next, actions };
 }

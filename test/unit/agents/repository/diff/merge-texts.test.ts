@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasConflictMarker, mergeTexts } from '../../../../../agents/repository/diff/merge-texts.ts';
+import { applyEdit } from '../../../../../agents/develop/developer/apply-edits.ts';
+import { excerptConflicts, hasConflictMarker, mergeTexts } from '../../../../../agents/repository/diff/merge-texts.ts';
 
 type Text = string | undefined;
 const OLD = 'a\nb\nc\nd\ne\n';
@@ -30,9 +31,26 @@ for (const [id, old, ours, theirs] of CONFLICTS) {
   });
 }
 
-test('general / merge of texts / a conflict shows all three versions, and other lines keep their endings', () => {
+test('general / merge of texts / a conflict shows all three versions, with the line endings of the file', () => {
   assert.equal(
     mergeTexts({ old: 'a\r\nb\r\n', ours: 'a\r\nB\r\n', theirs: 'a\r\nβ\r\n' }).text,
-    'a\r\n<<<<<<< this pull request\nB\r\n||||||| before both\nb\r\n=======\nβ\r\n>>>>>>> the base branch\n',
+    'a\r\n<<<<<<< this pull request\r\nB\r\n||||||| before both\r\nb\r\n=======\r\nβ\r\n>>>>>>> the base branch\r\n',
   );
 });
+
+for (const end of ['\n', '\r\n'])
+  test(`general / merge of texts / excerpts suffice to resolve conflicts by edits, with ${JSON.stringify(end)}`, () => {
+    const write = (side: string) =>
+      Array.from({ length: 100 }, (_, i) => `${[0, 50, 53].includes(i) ? side : 'line'} ${i}${end}`).join('');
+    const { text = '' } = mergeTexts({ old: write('old'), ours: write('ours'), theirs: write('theirs') });
+    const excerpts = excerptConflicts(text, 2);
+    assert.deepEqual(
+      excerpts.map(({ first, last }) => `${first}-${last}`),
+      ['1-9', '55-74'],
+    );
+    const edits = excerpts.map((excerpt) => {
+      const search = excerpt.text.replaceAll('\r', '');
+      return { search, replace: search.replaceAll(/^<{7}.*\n|^\|{7}[^>]*>{7}.*\n/gm, '') };
+    });
+    assert.equal(applyEdit(text, { path: 'list.txt', code: null, edits }), write('ours'));
+  });

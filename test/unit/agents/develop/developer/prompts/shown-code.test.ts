@@ -6,6 +6,7 @@ import { createStateFromPull } from '../../../../../../agents/develop/developer/
 import { CHANGE_FORM } from '../../../../../../agents/develop/developer/form.ts';
 import type { DeveloperState } from '../../../../../../agents/develop/developer/state.ts';
 import { callWorkTools } from '../../../../../../agents/develop/developer/tools/call-tools.ts';
+import { mergeTexts } from '../../../../../../agents/repository/diff/merge-texts.ts';
 import { Grammars } from '../../../../../../daemon/adapters/git/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../../../../../daemon/adapters/git/retrieval/syntax.ts';
 import { loadTemplates } from '../../../../../../daemon/adapters/templates/templates.ts';
@@ -134,6 +135,33 @@ suite('developer / shown code', () => {
     const { state, converse, listTexts } = await startReview([edit, ANSWER, ANSWER]);
     await converse({ ...state, wanted: ['src/a.txt'] });
     assert.match(listTexts().at(-1) ?? '', /=== src\/a\.txt \(whole\)\nnew text/);
+  });
+
+  test('a long file is shown by its conflicts, and whole only if they are most of it', async () => {
+    const { state, converse, listTexts } = await startReview([ANSWER, ANSWER]);
+    const sides = {
+      '1.txt': { old: LONG, ours: `ours\n${LONG}`, theirs: `theirs\n${LONG}` },
+      '2.txt': { old: 'old\n', ours: LONG.slice(0, 5_000), theirs: undefined },
+      'src/a.txt': { old: 'old\n', ours: 'ours\n', theirs: 'theirs\n' },
+    };
+    const files = Object.entries(sides).map(([path, each]) => ({
+      path,
+      code: mergeTexts(each).text ?? '',
+      edits: [],
+      madeBy: 'command' as const,
+    }));
+    assert.ok(state.review);
+    const [head, tip, mergeBase] = ['b'.repeat(40), 'c'.repeat(40), 'a'.repeat(40)];
+    const merge = { branch: 'main', head, tip, mergeBase, isConflict: true, seeds: 1, conflicts: Object.keys(sides) };
+    const changes = [{ ...ANSWER.value, rest: [], files }];
+    const next = await converse({ ...state, dialogue: undefined, changes, review: { ...state.review, merge } });
+    const [, prompt = ''] = listTexts();
+    assert.match(
+      prompt,
+      /=== 1\.txt \(lines 1 to 26\)\n<{7}.*\nours\n.*\n.*\ntheirs\n>{7}.*\n(some words.*\n){20}(?!some)/,
+    );
+    // A file that is shown in part must not be replaced whole.
+    assert.deepEqual(next.dialogue?.seen, ['2.txt', 'src/a.txt']);
   });
 
   test('a file that a command rewrote is no longer known', async () => {
