@@ -272,10 +272,10 @@ test('contract / init / a new configuration turns routes off, and an existing on
   assert.deepEqual(config().definitions, { from: [identity.peer] });
   assert.match(read('.mindmesh/.gitignore'), /^\/\*$/m);
   await init(0, '--effects all');
-  assert.deepEqual(listNames(), ['commit-graph']);
+  assert.deepEqual(listNames(), ['commit-graph', 'pr-merged']);
   write(
     read()
-      .replace(/routes:\n.*\n/, '')
+      .replace(/routes:\n.*\n.*\n/, '')
       .replace(/routing:\n.*\n/, ''),
   );
   await init(0, `${target} --effects reviews`);

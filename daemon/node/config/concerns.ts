@@ -1,5 +1,5 @@
 import type { Concern } from '#protocols/api/operator.ts';
-import { GENERALS, resolveGeneralName } from '#protocols/generals.ts';
+import { GENERALS, hasTrait, resolveGeneralName } from '#protocols/generals.ts';
 import { parseForgeHost, toForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
 import {
   isOwnerAndName,
@@ -23,6 +23,7 @@ export function findSettingsConcerns(settings: Settings, offered: readonly strin
     ...checkUnexpandedPaths(settings),
     ...checkTools(settings),
     ...checkCodeForges(settings),
+    ...checkDocsRuns(settings),
     ...checkGiteaToken(settings),
     ...checkGiteaWebhooks(settings),
   ];
@@ -68,6 +69,18 @@ function checkCodeForges({ node, alerts, gitea, github }: Settings): Concern[] {
         : `If it is on ${host}, change it to ${host}/${withoutHost(pattern)}. Otherwise, list it on a node that has the credential.`,
     );
   });
+}
+
+function checkDocsRuns({ runs, routes }: Settings): Concern[] {
+  const isDisabled = routes.some(({ name, generals }) => name === 'pr-merged' && generals.length === 0);
+  const hasOwnRoute = routes.some(({ generals }) => generals.some((name) => hasTrait(name, 'updates-docs')));
+  if (!isDisabled || hasOwnRoute || !runs.some(({ from }) => from.includes('merges'))) return [];
+  return [
+    warning(
+      'runs: `from: [merges]` has no effect: the route pr-merged sends merges to no general',
+      'Delete the line of pr-merged under routes, and restart the orchestrators.',
+    ),
+  ];
 }
 
 function checkGiteaToken({ gitea }: Settings): Concern[] {

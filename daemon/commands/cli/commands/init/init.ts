@@ -179,7 +179,7 @@ function describeIssues({ command }: NodeFiles, settings: Settings): string[] {
   const wanted = [...new Set([...enabled, ...ISSUE_EFFECTS])];
   if (!off.includes('issue-opened') || wanted.length === enabled.length) return [];
   const hasAlerts = settings.ingest.alertmanager.secrets.length > 0;
-  const isOnlyReviewing = !hasAlerts && off.includes('issue-sorted') && off.includes('pr-merged');
+  const isOnlyReviewing = !hasAlerts && off.includes('issue-sorted') && off.includes('pull-request-closed');
   const drafts = settings.reviews.drafts === false ? ' that are not drafts' : '';
   const state = isOnlyReviewing ? `only reviews pull requests${drafts}` : 'does not answer issues';
   return [

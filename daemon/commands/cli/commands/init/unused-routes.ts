@@ -13,8 +13,13 @@ const OPTIONAL_ROUTES: readonly { readonly name: string; readonly about: string;
   // Only an App's check run could show these; a commit status is too short.
   { name: 'commit-graph', about: 'statistics of each push, for the dashboard' },
   { name: 'issue-sorted', about: 'triage and priority of issues', effects: ['labels'] },
-  { name: 'pr-merged', about: 'documentation of merges', effects: ['pullRequests'] },
-  { name: 'pull-request-closed', about: 'outcome of the developer agent’s pull requests', effects: ['pullRequests'] },
+  // Its comment lists missing documentation when the pull request can no longer be changed.
+  { name: 'pr-merged', about: 'documentation of merges; needed for runs with `from: [merges]`' },
+  {
+    name: 'pull-request-closed',
+    about: 'what to watch after a merge, and the outcome of the developer’s pull requests',
+    effects: ['pullRequests'],
+  },
   ...['issue-opened', 'issue-labeled', 'issue-commented', 'issue-updated'].map((name) => ({
     name,
     about: 'the product owner',
@@ -23,7 +28,7 @@ const OPTIONAL_ROUTES: readonly { readonly name: string; readonly about: string;
 ];
 
 const COMMENT =
-  'Built-in routes that are disabled, because their results would rarely be visible. Delete a line to enable its route.';
+  'Built-in routes that are disabled, because people could rarely see or act on their results. Delete a line to enable its route.';
 
 /** Returns the routes of a new configuration. */
 export function planRoutes(effects: Switches): Changes {

@@ -29,12 +29,16 @@ const ISSUES = { issue_opened: [], issue_labeled: [], issue_commented: [], issue
 const OWNER_ROUTES = ['issue-opened', 'issue-labeled', 'issue-commented', 'issue-updated'];
 const CASES = [
   ['the default effects', DEFAULTS, { commit_graph: [], ...MERGES, ...ISSUES }],
-  ['all effects', ALL, { commit_graph: [] }],
-  ['no comments', { ...ALL, comments: 'off', labels: 'off' }, { commit_graph: [], ...ISSUES }],
+  ['all effects', ALL, { commit_graph: [], pr_merged: ['deployment-general'] }],
+  [
+    'no comments',
+    { ...ALL, comments: 'off', labels: 'off' },
+    { commit_graph: [], pr_merged: ['deployment-general'], ...ISSUES },
+  ],
 ] as const;
 
 for (const [name, effects, expected] of CASES)
-  test(`cli / init / with ${name}, only events whose answers cannot be shown lose generals`, () => {
+  test(`cli / init / with ${name}, only events whose answers nobody can use lose generals`, () => {
     const text = editYaml('', planRoutes(effects));
     const changed = KINDS.filter((kind) => route(text, kind).join() !== route('', kind).join());
     assert.deepEqual(Object.fromEntries(changed.map((kind) => [kind, route(text, kind)])), expected);
