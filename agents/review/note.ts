@@ -42,7 +42,7 @@ export function minSeverityOf({ manifest }: Pick<StepContext, 'manifest'>): Seve
 /** Builds the recorded note of a review, from which the publishing node renders what people see. */
 export async function buildReviewResult(
   analysis: Analysis,
-  { head, base, paths, narrowed, unmet, shown, earlier }: ReviewSession,
+  { head, base, paths, narrowed, progress, unmet, shown, earlier }: ReviewSession,
   step: StepContext,
 ): Promise<Pick<Analysis, 'answer' | 'review'>> {
   const { task, manifest, trust, toolContext, parts } = step;
@@ -71,6 +71,7 @@ export async function buildReviewResult(
     paths,
     ...(hasListedFiles(analysis) && (await describeOtherFiles(toolContext))),
     narrowed,
+    ...(analysis.incomplete?.state === 'partial' && { progress }),
     ...(carried.length > 0 && { carried }),
     ...(dismissals.length > 0 && { dismissals }),
     awaits: listAwaited(head, analysis.requested, unmet),

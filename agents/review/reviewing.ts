@@ -3,6 +3,8 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import { ShownCodeSchema } from '#protocols/work/code-place.ts';
+import type { Incomplete } from '#protocols/work/result.ts';
+import { ReviewProgressSchema } from '#protocols/work/review-progress.ts';
 import { hasSkippedFiles, NarrowedSchema, OpenRequestSchema } from '#protocols/work/review-team.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import {
@@ -13,23 +15,31 @@ import {
   parseReviewCommand,
   parseReviewRetry,
 } from '#roles/policy/review.ts';
-import type { ForgePullRequest, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { ChangedFile, ForgePullRequest, IssueRef } from '#roles/ports/forge/forge.ts';
 import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { fenceUntrusted } from '../context/prompts/fence.ts';
 import { isAnsweringComment, isReviewTask } from '../context/prompts/reply.ts';
 import { pinToHead, readSharedPull, type StepContext } from '../context/task/step-context.ts';
 import { type ToolContext, toIssueRef } from '../context/task/tool-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
-import { fetchChange } from '../repository/diff/changed-files.ts';
-import { hasNewlyNamedFiles } from '../repository/diff/other-files.ts';
+import { fetchChange, lacksPatch } from '../repository/diff/changed-files.ts';
 import { listUnreadFiles } from '../repository/diff/pages.ts';
+import { hasUnreadFiles } from '../repository/diff/progress.ts';
 import { digestPaths } from '../repository/diff/review-scope.ts';
 import { loadReviewScope } from '../repository/diff/scope.ts';
+import {
+  BaselineSchema,
+  describeGap,
+  describeProgress,
+  findBaselineReview,
+  getBaseline,
+  NO_BASELINE,
+  planBaseline,
+} from './baseline.ts';
 import { attributeOwnResolutions } from './dismissals/shared-account.ts';
 import { isLagging } from './lag.ts';
 import { isReviewable } from './overrides/merged.ts';
 import { listUnmetRequests } from './publishing/awaited-specialists.ts';
-import { isFullyRead } from './publishing/gaps.ts';
 import { readPublished } from './publishing/published.ts';
 import { loadPullRecords, type PullRecords } from './pull-records.ts';
 import { listAdoptedGenerals } from './remarks/adopted-remarks.ts';
@@ -46,11 +56,12 @@ export const ReviewSessionSchema = z.object({
   base: z.object({ ref: z.string(), sha: z.string() }).optional(),
   /** Digest of `reviews.paths`, if the repository sets it. */
   paths: z.string().optional(),
-  /** Commits of the last complete review, if only what differs from it is to be read. */
-  since: z.object({ base: z.string(), head: z.string() }).optional(),
-  /** That review's requests for specialists that have not read the change yet. */
+  ...BaselineSchema.shape,
+  /** The baseline's requests for specialists that have not read the change yet. */
   unmet: z.array(OpenRequestSchema).optional(),
   narrowed: NarrowedSchema.optional(),
+  /** What this review and its baseline have read, once the review has ended. */
+  progress: ReviewProgressSchema.optional(),
   /** Set if this node cannot read the pull request from the forge. */
   isUnconfirmed: z.literal(true).optional(),
   /** The code outside the diff that the model was shown so far. */
@@ -66,6 +77,8 @@ export interface ReviewStart {
   readonly reviewing?: ReviewSession;
   /** Why there is nothing to review. */
   readonly skip?: string;
+  /** What stays unread although there is nothing to review. */
+  readonly incomplete?: Incomplete;
   /** Set if a later request for the same head must review it again. */
   readonly leftOut?: string;
 }
@@ -102,22 +115,23 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   const own = reviews.filter((each) => each.general === general.name && !each.isDead);
   const skipped = findSkipCause(own, target, task);
   if (skipped !== undefined) return skipped;
-  const last = findLastCompleteReview(
+  const last = selectBaselineReview(
     own.filter((each) => isWideEnough(each, task)),
     target,
     event,
   );
   const read = last && { base: last.note.base?.sha ?? current.base.sha, head: last.note.head };
-  const since = read && (await hasNewlyNamedFiles(last.note, read, toolContext)) ? undefined : read;
+  const pinned = pinToHead(step, target);
+  const baseline = read && (await planBaseline(last, read, event, pinned.toolContext));
   const unmet = last?.note.awaits && { unmet: listUnmetRequests(last, reviews) };
   const session = {
     ...target,
-    since,
+    ...baseline,
     narrowed: last?.note.narrowed,
     ...unmet,
     ...(pull === undefined && { isUnconfirmed: true as const }),
   };
-  return withEarlierRemarks(session, last?.note.carried ?? [], recorded, issueRef, pinToHead(step, target));
+  return withEarlierRemarks(session, last?.note.carried ?? [], recorded, issueRef, pinned);
 }
 
 /** Pins reads to the reviewed head. A comment names no commit, so its answer reads the current head. */
@@ -194,21 +208,19 @@ function isWideEnough({ note: { narrowed } }: Review, { event, general, team }: 
   return !narrowed?.toField || (event.data.asked === undefined && team?.specialists.includes(general.name) === true);
 }
 
-/**
- * Returns the baseline for an incremental review: the last one for which a model read everything. Undefined: the full
- * diff is read.
- */
-function findLastCompleteReview(own: readonly Review[], target: ReviewTarget, event: MeshEvent): Review | undefined {
+/** Undefined: the whole change is read. */
+function selectBaselineReview(own: readonly Review[], target: ReviewTarget, event: MeshEvent): Review | undefined {
   const command = parseReviewCommand(event);
   if (isManualRerun(event) || (command?.name === 'review' && command.isFull)) return undefined;
-  const last = own.findLast((each) => isFullyRead(each) && each.degraded === undefined && each.read !== 'nothing');
+  const last = findBaselineReview(own);
   if (last === undefined || last.note.paths !== target.paths) return undefined;
   if (last.note.base === undefined && event.data.facts?.oldBase !== undefined) return undefined;
-  // A repeated request for a known commit asks for a review of the whole change.
-  return command !== undefined && isReviewOf(last, target, event) ? undefined : last;
+  // A repeated request for a known commit asks for the files that are unread, or else for the whole change.
+  const hasUnread = last.incomplete !== undefined && hasUnreadFiles(last.note.progress);
+  return command !== undefined && isReviewOf(last, target, event) && !hasUnread ? undefined : last;
 }
 
-/** @param carried the serious remarks that the last complete review left open */
+/** @param carried the serious remarks that the baseline left open */
 async function withEarlierRemarks(
   planned: Omit<ReviewSession, 'earlier' | 'news'>,
   carried: readonly string[],
@@ -229,11 +241,11 @@ async function withEarlierRemarks(
   });
   // A remark that has expired and was never posted can only be found again.
   const isLost = carried.some((id) => !remarks.some((remark) => hasId(remark, id)));
-  const session = isLost ? { ...planned, since: undefined } : planned;
+  const session = isLost ? { ...planned, ...NO_BASELINE } : planned;
   const adopted = await listAdoptedGenerals(general.name, remarks, event.id, parts);
   const known = toEarlierRemarks(remarks, published.threads, general.name, adopted);
-  const scope =
-    session.since !== undefined || known.length > 0 ? await loadReviewScope(toolContext, session.since) : undefined;
+  const baseline = getBaseline(session);
+  const scope = baseline !== undefined || known.length > 0 ? await loadReviewScope(toolContext, baseline) : undefined;
   const commitsAt = (head: string) => {
     const base = reviews.findLast(({ note }) => note.head === head && note.base)?.note.base ?? session.base;
     return { base: base?.sha ?? '', head };
@@ -241,21 +253,28 @@ async function withEarlierRemarks(
   const earlier = scope === undefined ? known : await trackFileChanges(known, scope, commitsAt, toolContext);
   if (session.paths !== undefined && (await isAllExcluded(toolContext)))
     return { reviewing: { ...session, earlier, news: '' }, skip: 'No model may read the changed files.' };
-  const isUnchanged = scope?.since !== undefined && listUnreadFiles(scope.files, {}).length === 0;
-  if (!isUnchanged) {
+  // A partial baseline has already reported the files that have no patch.
+  const isNew = (file: ChangedFile) => scope?.deferred === undefined || !lacksPatch(file);
+  if (scope?.since === undefined || listUnreadFiles(scope.files, {}).some(isNew)) {
     const own = scope?.since === undefined ? [] : reviews.filter((each) => each.general === general.name);
     const [advice] = listCurrentAdvice(own, remarks.filter(isOpenRemark));
     const last = hasTrait(general.name, 'summarizes-change')
       ? own.findLast((each) => getAnswerer(each).judges)
       : undefined;
-    const news = formatEarlierRemarks(earlier, advice?.text, last?.answer.summary);
-    return { reviewing: { ...session, earlier, news } };
+    const resumed = scope?.since !== undefined && scope.isResumed === true && RESUMED;
+    const news = [resumed, formatEarlierRemarks(earlier, advice?.text, last?.answer.summary)];
+    return { reviewing: { ...session, earlier, news: news.filter(Boolean).join('\n\n') } };
   }
+  const progress = await describeProgress(scope, { cursor: {} }, session, toolContext.redact);
   return {
-    reviewing: { ...session, earlier, news: '' },
+    reviewing: { ...session, progress, earlier, news: '' },
     skip: 'The new commits change nothing that the reviewers read.',
+    incomplete: describeGap(scope, {}, session),
   };
 }
+
+const RESUMED =
+  'Your earlier review was partial. The diff also has the files that it did not cover: review them in full, even if they have not changed since.';
 
 async function isAllExcluded(toolContext: ToolContext): Promise<boolean> {
   const { forge, signal } = toolContext;

@@ -87,7 +87,6 @@ export function suggestFix(review: GeneralReview, subject: string): string {
     return `If ${partner} has ended the partnership, first remove it from orgs.yaml. ${ASK_AGAIN}`;
   if (cause === REVIEW_CAUSES.unequipped) return EQUIP_NODE;
   if (cause === 'allowance') return `${ASK_AGAIN} To allow more each day, raise model.budgets.outsiders.`;
-  // A retry would pay for the same batches again.
   if (cause === 'size') return `Split the pull request, or exclude files with reviews.paths. ${ASK_AGAIN}`;
   if (reason === 'no-node') {
     const start =

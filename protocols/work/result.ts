@@ -8,6 +8,7 @@ import { ChangeVerdictSchema } from './change-verdict.ts';
 import { ShownCodeSchema } from './code-place.ts';
 import { CarriedDismissalSchema } from './dismissal.ts';
 import { ProposalNoteSchema } from './proposal.ts';
+import { ReviewProgressSchema } from './review-progress.ts';
 import { NarrowedSchema, OpenRequestSchema, SpecialistRequestSchema } from './review-team.ts';
 import { RunIdSchema } from './run.ts';
 import { WaitingFileSchema } from './waiting-files.ts';
@@ -112,6 +113,8 @@ const ReviewNoteSchema = z.object({
   /** Digest of the generated and vendored paths that counted as source, because they are named. */
   named: z.string().optional(),
   narrowed: NarrowedSchema.optional(),
+  /** Set if the review is partial, and the next one can build on it. */
+  progress: ReviewProgressSchema.optional(),
   /** Ids of the general's serious remarks from earlier commits that are still open. They outlive those reviews. */
   carried: z.array(z.string()).optional(),
   /** Of a partner's review: the ids of its earlier remarks that are fixed. The answer stays as the partner signed it. */

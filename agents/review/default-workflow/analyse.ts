@@ -15,7 +15,7 @@ import { isLabelling } from '../../context/prompts/reply.ts';
 import { classifyTopic } from '../../context/prompts/subject.ts';
 import { type StepContext, shouldReadDiff } from '../../context/task/step-context.ts';
 import { listSkippedFiles } from '../../repository/diff/changed-files.ts';
-import { listLargestFiles, listUnreadFiles } from '../../repository/diff/pages.ts';
+import { listLargestFiles } from '../../repository/diff/pages.ts';
 import { loadReviewScope, type ReviewScope } from '../../repository/diff/scope.ts';
 import { getSharedScope } from '../../repository/diff/shared-scope.ts';
 import type { PromptSpace } from '../../runtime/loop/agent.ts';
@@ -24,6 +24,7 @@ import { restartConversation } from '../../runtime/loop/transcript.ts';
 import { answerOffline } from '../../runtime/rules/offline-answer.ts';
 import { toFallbackReason } from '../../runtime/rules/offline-rules.ts';
 import { isScheduled, requireAnswer } from '../../runtime/rules/stand-in.ts';
+import { describeGap, describeProgress, getBaseline } from '../baseline.ts';
 import { withShownCode } from '../check/shown-code.ts';
 import { hasOpenRemarks } from '../reviewing.ts';
 import { getAnswerForm, type ModelAnswer } from './answer-form.ts';
@@ -85,7 +86,7 @@ export async function analyseWithoutModel(before: AnalysisState, step: StepConte
 export async function loadChanges(before: AnalysisState, step: StepContext) {
   const isReview = shouldReadDiff(step, before);
   const scope = isReview
-    ? await loadReviewScope(step.toolContext, before.reviewing?.since)
+    ? await loadReviewScope(step.toolContext, getBaseline(before.reviewing))
     : getSharedScope(step.task.event);
   const unreviewed = isReview ? undefined : await loadUnreviewedChange(step);
   // A push may matter without any file, as that of a tag does.
@@ -121,7 +122,7 @@ async function continueAfter(
     return concludeReview(transcript, scope, await fallBack(turn, transcript, step), step, caveats);
   if (turn.next === 'think') return { to: 'think', transcript: turn.transcript };
   if (turn.next !== 'answer') {
-    const hasSeenAll = scope && page && !scope.isCut && listUnreadFiles(scope.files, page.cursor).length === 0;
+    const hasSeenAll = scope && page && describeGap(scope, page.cursor) === undefined;
     return { to: 'act', transcript: { ...turn.transcript, ...(isReview && { hasUnread: !hasSeenAll }) } };
   }
   // Redact before the answer is truncated: a partial secret is not recognised.
@@ -199,7 +200,7 @@ async function concludeReview(
     if (stop !== undefined && reviewing === undefined) requireAnswer(analysis, stop, step);
     return { transcript, analysis };
   }
-  const incomplete = assessCompleteness(scope, batches, stop?.cause);
+  const incomplete = assessCompleteness(scope, batches, stop?.cause, reviewing);
   const skipped = listSkippedFiles(scope?.files ?? []);
   const analysis: Analysis = {
     answer: buildFinalAnswer(batches, scope, reviewing?.earlier ?? []),
@@ -212,5 +213,11 @@ async function concludeReview(
     largest: reviewing && listLargestFiles(scope?.files ?? [], batches.cursor),
     ...(caveats.length > 0 && { caveats: [...caveats] }),
   };
-  return { transcript, analysis };
+  // An automation that could not check everything has to read the same lines again.
+  if (reviewing === undefined || scope === undefined || batches.unchecked !== undefined)
+    return { transcript, analysis };
+  const limitBytes = stop?.cause === 'size' ? batches.bytes : undefined;
+  const reading = { cursor: batches.cursor, limitBytes, hasStopped: stop !== undefined };
+  const progress = await describeProgress(scope, reading, reviewing, step.toolContext.redact);
+  return { transcript: { ...transcript, reviewing: { ...reviewing, progress } }, analysis };
 }

@@ -4,10 +4,10 @@ import { SEVERITIES } from '#protocols/events/event-constants.ts';
 import type { IncompleteCause } from '#protocols/work/incomplete.ts';
 import { type Answer, AnswerSchema, type Incomplete, ROLLOUTS } from '#protocols/work/result.ts';
 import { fitAnswer, rankFinding } from '#roles/policy/fit-answer.ts';
-import { describeUnread, findSkipReason, lacksPatch } from '../../repository/diff/changed-files.ts';
 import { locateFinding } from '../../repository/diff/locate.ts';
 import { CursorSchema, type DiffPage, listUnreadFiles } from '../../repository/diff/pages.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
+import { describeGap, type SessionBaseline } from '../baseline.ts';
 import type { EarlierRemark } from '../remarks/earlier-remarks.ts';
 
 /** Limits of one review: about 40 000 changed lines, and enough batches for a model with a small context window. */
@@ -83,17 +83,12 @@ export function assessCompleteness(
   scope: ReviewScope | undefined,
   { cursor, unchecked }: Batches,
   cause?: IncompleteCause,
+  baseline?: SessionBaseline,
 ): Incomplete | undefined {
   if (scope === undefined) return { state: 'partial', cause: cause ?? 'diff' };
-  const unread = listUnreadFiles(scope.files, cursor);
-  if (unread.length === 0 && !scope.isCut)
-    return unchecked === undefined ? undefined : { state: 'partial', cause: 'unchecked', problem: unchecked };
-  const of = scope.files.filter((file) => findSkipReason(file) === undefined).length;
-  return {
-    state: of > 0 && Object.keys(cursor).length === 0 ? 'not-done' : 'partial',
-    cause: cause ?? (unread.every(lacksPatch) ? 'diff' : 'size'),
-    unread: describeUnread(unread, of),
-  };
+  const gap = describeGap(scope, cursor, baseline);
+  if (gap !== undefined) return { ...gap, cause: cause ?? gap.cause };
+  return unchecked === undefined ? undefined : { state: 'partial', cause: 'unchecked', problem: unchecked };
 }
 
 function pathOf({ path = '', pathNow = path }: EarlierRemark): string {

@@ -6,6 +6,7 @@ import { loadSettingsWithProblems } from '../../context/settings/repository-sett
 import type { StepContext } from '../../context/task/step-context.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
+import { describeGap } from '../baseline.ts';
 import { hasOpenRemarks } from '../reviewing.ts';
 import { findSignal, touchesPaths } from './signals.ts';
 import type { AnalysisState } from './state.ts';
@@ -28,6 +29,15 @@ export async function judgeRelevance(
   transcript: AnalysisState,
   step: StepContext,
 ): Promise<Relevance> {
+  const relevance = await judgeNewFiles(scope, transcript, step);
+  if (relevance.skipped === undefined || scope.deferred?.[0] === undefined) return relevance;
+  // A push that does not concern a general leaves its review as partial as it was.
+  const { passed: _, ...skipped } = relevance.skipped;
+  const incomplete = describeGap({ ...scope, files: [] }, {}, transcript.reviewing);
+  return { skipped: { ...skipped, read: 'model', incomplete } };
+}
+
+async function judgeNewFiles(scope: ReviewScope, transcript: AnalysisState, step: StepContext): Promise<Relevance> {
   const { appliesTo, signals } = step.manifest;
   if (signals !== undefined && isStandingBy(step)) {
     const joined = (await findDuty(scope, transcript, step)) ?? (await describeSignal(scope, step));
@@ -63,6 +73,8 @@ export async function findDuty(
   if (parseReviewRetry(event) !== undefined && !event.data.facts?.wasSkipped) return 'an unfinished review is retried';
   if (isChosenByPerson(step)) return 'requested by a person';
   if (await isRequiredByRepository(scope, step)) return 'requested by reviews.specialists';
+  // Only this review can tell whether the gap is closed, unless deferred files keep it open.
+  if (scope.isResumed || scope.deferred?.length === 0) return 'its last review was partial';
   // Only a model can settle a remark.
   if (hasOpenRemarks(transcript)) return 'it has open findings';
   return scope.isCut ? 'the list of changed files is truncated' : undefined;

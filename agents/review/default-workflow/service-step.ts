@@ -4,6 +4,7 @@ import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import { type StepContext, shouldReadDiff } from '../../context/task/step-context.ts';
 import { createFileReader } from '../../repository/file-reader.ts';
 import { askService } from '../../services/ask-service.ts';
+import { NO_BASELINE } from '../baseline.ts';
 import { listFixed } from '../remarks/repeats.ts';
 import { loadChanges, type ThinkResult } from './analyse.ts';
 import { markCheckPending } from './publish.ts';
@@ -46,7 +47,7 @@ export async function analyseWithService(before: AnalysisState, name: string, st
 /** Returns the change for a service, and the result of a general that the change does not concern. */
 export async function judgeChange(before: AnalysisState, step: StepContext) {
   // A service keeps no earlier review, so it always gets the whole change.
-  const reviewing = before.reviewing && { ...before.reviewing, since: undefined };
+  const reviewing = before.reviewing && { ...before.reviewing, ...NO_BASELINE };
   const { scope, unreviewed, judged } = await loadChanges({ ...before, reviewing }, step);
   const { skipped } = judged ? await judgeRelevance(judged, before, step) : {};
   return { change: scope ?? unreviewed, skipped };

@@ -82,7 +82,11 @@ async function prepare(
   const step = await pinToPull(initial, transcript.reviewing);
   // A model has read the same lines at an earlier commit, or may read none.
   if (start?.skip !== undefined) {
-    const unchanged = await markUnjudgedFiles({ ...createNoteAnalysis(start.skip), read: 'model' }, step);
+    const { skip, incomplete } = start;
+    const unchanged = await markUnjudgedFiles(
+      { ...createNoteAnalysis(skip), read: 'model', ...omitUndefined({ incomplete }) },
+      step,
+    );
     return completeWithAnswer(transcript, unchanged, step);
   }
   const withheld = await withholdIfExclusionsUnknown(transcript, step);

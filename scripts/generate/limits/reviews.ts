@@ -48,7 +48,7 @@ export const REVIEW_LIMITS: Limits = {
     [
       'Diff in one review',
       `${count(MAX_REVIEW_BYTES, 'bytes')}, ${count(MAX_BATCHES, 'batches')}`,
-      'The review is partial, and is not retried.',
+      'The review is partial, and is not retried. `/mindmesh review` continues it.',
     ],
     [
       'Patches whose surrounding code and callers are read',

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createStepContext, pinToHead } from '../../../../agents/context/task/step-context.ts';
+import { encodeProgress } from '../../../../agents/repository/diff/progress.ts';
 import { digestPaths } from '../../../../agents/repository/diff/review-scope.ts';
 import { loadReviewScope } from '../../../../agents/repository/diff/scope.ts';
+import { getBaseline } from '../../../../agents/review/baseline.ts';
 import { buildReviewResult } from '../../../../agents/review/note.ts';
 import { ReviewSessionSchema, startReview } from '../../../../agents/review/reviewing.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
@@ -92,7 +94,7 @@ async function begin({
   return {
     step,
     ...begun,
-    scope: await loadReviewScope(pinToHead(step, begun?.reviewing).toolContext, begun?.reviewing?.since),
+    scope: await loadReviewScope(pinToHead(step, begun?.reviewing).toolContext, getBaseline(begun?.reviewing)),
   };
 }
 
@@ -125,6 +127,14 @@ test('review / reviewing / an unchanged lock file is read once after it has been
   assert.match(again.skip ?? '', /change nothing that the reviewers read/);
 });
 
+const PARTIAL = { state: 'partial', cause: 'answer' } as const;
+
+test('review / reviewing / a checkpoint never names a partial review as the last complete one', async () => {
+  const note = { progress: encodeProgress([OLD_FILE], []) };
+  const { reviewing, scope } = await begin({ first: { incomplete: PARTIAL, note } });
+  assert.deepEqual([reviewing?.since, scope?.files], [undefined, [NEW_FILE]]);
+});
+
 const WHOLE: readonly { id: string; given: Given }[] = [
   { id: 'history was rewritten', given: { compare: () => compared({ hasDiverged: true }) } },
   {
@@ -136,7 +146,11 @@ const WHOLE: readonly { id: string; given: Given }[] = [
       },
     },
   },
-  { id: 'its last review was partial', given: { first: { incomplete: { state: 'partial', cause: 'answer' } } } },
+  { id: 'its last review was partial, and does not record what it read', given: { first: { incomplete: PARTIAL } } },
+  {
+    id: 'its last review was partial, and saw other files at the same commit',
+    given: { first: { incomplete: PARTIAL, note: { progress: encodeProgress([{ ...OLD_FILE, path: 'a.ts' }], []) } } },
+  },
   { id: 'rules made its last review', given: { first: { engine: 'offline-rules', degraded: 'no model' } } },
   { id: 'its last review left out other paths', given: { first: { note: { paths: 'of other patterns' } } } },
   { id: 'somebody asks for all of it', given: { event: comment('/mindmesh review full') } },
