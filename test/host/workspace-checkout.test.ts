@@ -186,6 +186,35 @@ test('host / checkout / git shows one commit with the files of the sandbox and t
   assert.deepEqual(changes, { files: [{ path: 'c.txt', text: 'c\n' }], dropped: [] });
 });
 
+for (const hidden of [[], ['private/key.txt']])
+  test(`host / checkout / a large repository with ${hidden.length} hidden files keeps nothing of earlier states`, async (t) => {
+    using app = new Checkout();
+    const large = Array.from({ length: 12 }, (_, at) => [`data/${at}.txt`, `${at}\n`.repeat(300_000)]);
+    app.commit({ ...Object.fromEntries(large), 'a.txt': 'a\n', 'old/b.txt': 'b\n', 'private/key.txt': 'key\n' });
+    const exclusions = { id: 'private', selectHidden: async () => hidden };
+    const script = `git fsck --unreachable; git --no-optional-locks status --short; find . -type d | sort
+      find . -type f | sort | xargs sha256sum; stat -c %Y .git/objects/pack/* | uniq`;
+    const workspace = await open(t, app, { exclusions });
+    const states: Record<string, string | null>[] = [
+      {},
+      { 'a.txt': 'b\n', 'new/c.txt': 'c\n', 'old/b.txt': null, 'data/3.txt': 'three\n' },
+      { 'a.txt': 'c\n', 'data/3.txt': null },
+      { '.gitattributes': 'a.txt eol=crlf\n' },
+      {},
+    ];
+    for (const [at, files] of states.entries()) {
+      const fresh = await open(t, app, { exclusions, key: `fresh-${at}` });
+      await workspace.reset();
+      for (const each of [workspace, fresh])
+        for (const [path, text] of Object.entries(files))
+          await (text === null ? each.remove(path) : each.write(path, text));
+      const { exitCode, output } = await sh(workspace, script);
+      assert.equal(exitCode, 0, output);
+      assert.match(output, /^\.\n/, 'git reports no missing, unreachable or modified object');
+      assert.equal(output, (await sh(fresh, script)).output);
+    }
+  });
+
 test('host / checkout / excluded files are in no submodule, LFS file or git object, also during setup', async (t) => {
   using app = new Checkout();
   using library = new Checkout();

@@ -1,5 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { LRUCache } from 'lru-cache';
 import { decodeText } from '#protocols/settings/text.ts';
 import type { Git, GitCall } from './git.ts';
 import { readBlobs } from './reader/blobs.ts';
@@ -19,11 +20,21 @@ export interface Snapshot {
 /** Without a hash, the file is removed. */
 type TreeEntry = Pick<TreeFile, 'path'> & Partial<Pick<TreeFile, 'hash'>>;
 
+/** The base, the target and the working files, each also without hidden files. */
+const KEPT_LISTS = 6;
+
 /** Takes snapshots without touching the index of the workspace. Calls must not overlap. */
 export class Snapshots {
   readonly #dir: string;
   readonly #git: Git;
   readonly #texts = new Map<string, string>();
+  /** By tree. */
+  readonly #lists = new LRUCache<string, readonly TreeFile[]>({ max: KEPT_LISTS });
+  /**
+   * The `.gitattributes` files of the last checkout, which decide how its other files were written. Undefined unless
+   * that checkout is known to be complete.
+   */
+  #attributes: string | undefined;
 
   constructor(dir: string, git: Git) {
     this.#dir = dir;
@@ -40,13 +51,7 @@ export class Snapshots {
 
   /** Returns the files of a commit or a tree. */
   async load(sha: string): Promise<Snapshot> {
-    return this.#load(await this.#git.run(['rev-parse', `${sha}^{tree}`]), async () => {
-      const folder = join(this.#dir, 'base');
-      await rm(folder, { recursive: true, force: true });
-      await mkdir(folder, { mode: 0o700 });
-      await this.#git.run(['checkout-index', '--all', `--prefix=${folder}/`], await this.#resetIndex(sha));
-      return folder;
-    });
+    return this.#load(await this.#git.run(['rev-parse', `${sha}^{tree}`]), (snapshot) => this.#checkOut(snapshot));
   }
 
   async haveSameSubmodules(a: string, b: string): Promise<boolean> {
@@ -79,6 +84,21 @@ export class Snapshots {
     return (await this.#git.run(['write-tree'], call)).trim();
   }
 
+  /** All snapshots share one directory, in which only the files that differ from the last one are written. */
+  async #checkOut({ id, files }: Snapshot): Promise<string> {
+    const [folder, index] = [join(this.#dir, 'base'), join(this.#dir, 'git/base-index')];
+    const attributes = JSON.stringify(files.filter(({ path }) => /(?:^|\/)\.gitattributes$/i.test(path)));
+    if (attributes !== this.#attributes) {
+      for (const each of [folder, index, `${index}.lock`]) await rm(each, { recursive: true, force: true });
+      await mkdir(folder, { mode: 0o700 });
+    }
+    this.#attributes = undefined;
+    const git = this.#git.at({ gitDir: join(this.#dir, 'git'), workTree: folder });
+    await git.run(['read-tree', '--reset', '-u', id], { env: { GIT_INDEX_FILE: index } });
+    this.#attributes = attributes;
+    return folder;
+  }
+
   /** Returns the options that make git use the index of snapshots. */
   async #resetIndex(sha: string): Promise<GitCall> {
     const index = join(this.#dir, 'git/snapshot-index');
@@ -90,9 +110,12 @@ export class Snapshots {
     return call;
   }
 
-  async #load(line: string, checkOut: Snapshot['checkOut']): Promise<Snapshot> {
+  async #load(line: string, checkOut: (snapshot: Snapshot) => Promise<string>): Promise<Snapshot> {
     const id = line.trim();
-    return { id, files: await listCommitFiles(id, this.#git), read: (files) => this.#read(files), checkOut };
+    const files = this.#lists.get(id) ?? (await listCommitFiles(id, this.#git));
+    this.#lists.set(id, files);
+    const snapshot: Snapshot = { id, files, read: (wanted) => this.#read(wanted), checkOut: () => checkOut(snapshot) };
+    return snapshot;
   }
 
   async #read(files: readonly TreeFile[]): Promise<ReadonlyMap<string, string>> {

@@ -1,32 +1,30 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Git } from '../git.ts';
+import type { Snapshot } from '../snapshots.ts';
+import type { Packs } from './packs.ts';
 
 export interface MinimalRepository {
-  /** Hash of the git tree with the files of the sandbox. */
-  readonly tree: string;
+  /** The files of the sandbox. */
+  readonly snapshot: Snapshot;
   readonly tag: string;
 }
 
 /** Constant, so that a test learns nothing from git that the files do not show. */
 const SIGNATURE = 'mindmesh <mindmesh@localhost> 946684800 +0000';
 const BRANCH = 'refs/heads/main';
-const PACK_OPTIONS = [
-  '--quiet',
-  '--revs',
-  // Compression takes time, and reused data would show which files were changed after the clone.
-  '--no-reuse-object',
-  '--window=0',
-  '--compression=0',
-  // The sandbox limits the size of a file.
-  '--max-pack-size=64m',
-];
 
 /**
  * Writes a `.git` directory with one commit and one tag. It is built from nothing, so it has no other object or setting.
  * @param git the repository that has the tree
  */
-export async function writeMinimalGit(git: Git, { tree, tag }: MinimalRepository, dir: string): Promise<void> {
+export async function writeMinimalGit(
+  git: Git,
+  packs: Packs,
+  { snapshot, tag }: MinimalRepository,
+  dir: string,
+): Promise<void> {
+  const tree = snapshot.id;
   const writeObject = async (type: string, input: string) =>
     (await git.run(['hash-object', '-w', '-t', type, '--stdin'], { input })).trim();
   const commit = await writeObject('commit', `tree ${tree}\nauthor ${SIGNATURE}\ncommitter ${SIGNATURE}\n\nSnapshot\n`);
@@ -36,8 +34,7 @@ export async function writeMinimalGit(git: Git, { tree, tag }: MinimalRepository
     `object ${commit}\ntype commit\ntag ${tag}\ntagger ${SIGNATURE}\n\n${tag}\n`,
   );
   for (const each of ['objects/pack', 'refs/heads', 'refs/tags']) await mkdir(join(dir, each), { recursive: true });
-  const pack = join(dir, 'objects/pack', toPackPrefix(tree));
-  await git.run(['pack-objects', ...PACK_OPTIONS, pack], { input: `${annotation}\n` });
+  await packs.write(snapshot, [annotation, commit], join(dir, 'objects/pack'));
   await git.run(['read-tree', tree], { env: { GIT_INDEX_FILE: join(dir, 'index') } });
   const files = {
     HEAD: `ref: ${BRANCH}`,
@@ -46,11 +43,6 @@ export async function writeMinimalGit(git: Git, { tree, tag }: MinimalRepository
     config: formatConfig(tree.length === 64),
   };
   for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), `${text}\n`);
-}
-
-/** Returns the start of the names of a tree's packs. */
-export function toPackPrefix(tree: string): string {
-  return `pack-${tree}`;
 }
 
 /** Keeps `git status` from listing files that differ from the commit, such as LFS content in place of its pointer. */

@@ -6,6 +6,7 @@ import type { Exclusions } from '#roles/ports/code/workspace.ts';
 import type { Snapshot } from '../snapshots.ts';
 import { findLfsFiles, LfsStore } from './lfs.ts';
 import { markUnchanged, writeMinimalGit } from './minimal-git.ts';
+import { Packs } from './packs.ts';
 import { checkOutSubmodules, type Submodules, SubmodulesSchema, type Superproject } from './submodules.ts';
 import { findVersionTag, toVersion } from './version.ts';
 
@@ -42,12 +43,14 @@ const KEPT_OVERLAYS = 3;
 export class Supplements {
   readonly #options: SupplementsOptions;
   readonly #lfs: LfsStore;
+  readonly #packs: Packs;
   /** By tree, the least recently used first. */
   readonly #overlays = new Map<string, Overlay>();
 
   constructor(options: SupplementsOptions) {
     this.#options = options;
     this.#lfs = new LfsStore(join(options.dir, 'lfs'));
+    this.#packs = new Packs(join(options.dir, 'packs'), options.git);
   }
 
   async load(signal: AbortSignal): Promise<Supplement> {
@@ -86,14 +89,15 @@ export class Supplements {
     return overlay;
   }
 
-  async #createOverlay({ id, files }: Snapshot, tag: string, signal: AbortSignal) {
+  async #createOverlay(snapshot: Snapshot, tag: string, signal: AbortSignal) {
+    const { id, files } = snapshot;
     const { dir, git, origin } = this.#options;
     const folder = join(dir, 'overlays', id);
     // Those of an earlier opening are unknown here.
     await rm(this.#overlays.size === 0 ? join(dir, 'overlays') : folder, { recursive: true, force: true });
     const gitDir = join(folder, '.git');
     // First, because git rejects a tree whose paths lead out of the directory.
-    await writeMinimalGit(git, { tree: id, tag }, gitDir);
+    await writeMinimalGit(git, this.#packs, { snapshot, tag }, gitDir);
     const { paths, notes } = await this.#lfs.writeFiles(await findLfsFiles(git, files, signal), origin, folder, signal);
     await markUnchanged(git, paths, gitDir);
     return { folder, notes };

@@ -10,7 +10,6 @@ import { computeChanges } from '../../git/diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../git/diffs/git-diffs.ts';
 import { selectLfsPaths } from '../../git/origin/lfs.ts';
 import { grepCommit } from '../../git/reader/grep.ts';
-import { listCommitFiles, type TreeFile } from '../../git/shallow-clone.ts';
 import { Snapshots } from '../../git/snapshots.ts';
 import { findWriteObstacle, restoreLineEnds } from '../../git/stored-form.ts';
 import type { WorkspaceBounds } from '../../git/workspace-bounds.ts';
@@ -46,7 +45,7 @@ export class GitWorkspace implements Workspace {
   readonly #states: WorkspaceStates;
   readonly #mutex = new KeyedMutex();
   readonly #obstacles = new Map<string, Promise<string | undefined>>();
-  #baseTree: Promise<readonly TreeFile[]> | undefined;
+  #baseFiles: readonly BaseFile[] | undefined;
 
   constructor(options: GitWorkspaceOptions, parts: GitWorkspaceParts) {
     this.baseSha = options.baseSha;
@@ -64,20 +63,13 @@ export class GitWorkspace implements Workspace {
   }
 
   async baseFiles(): Promise<readonly BaseFile[]> {
-    const { git, access } = this.#parts;
-    const files = await this.#listBase();
-    const hidden = await this.#states.listHidden();
-    return files.map((file) => ({
-      ...file,
-      isHidden: hidden.has(file.path),
-      mayMask: access.mayMask(file.path),
-      read: () => git.run(['cat-file', 'blob', file.hash]),
-    }));
+    this.#baseFiles ??= await this.#listBase();
+    return this.#baseFiles;
   }
 
   findWriteObstacle(path: string): Promise<string | undefined> {
     return this.#obstacles.getOrInsertComputed(path, async () => {
-      const file = (await this.#listBase()).find((each) => each.path === path);
+      const file = (await this.#snapshots.load(this.baseSha)).files.find((each) => each.path === path);
       return findWriteObstacle(this.#parts.git, { path, file }, this.#options.bounds.fileBytes);
     });
   }
@@ -202,9 +194,16 @@ export class GitWorkspace implements Workspace {
     await rm(this.#options.dir, { recursive: true, force: true });
   }
 
-  #listBase(): Promise<readonly TreeFile[]> {
-    this.#baseTree ??= listCommitFiles(this.baseSha, this.#parts.git);
-    return this.#baseTree;
+  async #listBase(): Promise<readonly BaseFile[]> {
+    const { git, access } = this.#parts;
+    const { files } = await this.#snapshots.load(this.baseSha);
+    const hidden = await this.#states.listHidden();
+    return files.map((file) => ({
+      ...file,
+      isHidden: hidden.has(file.path),
+      mayMask: access.mayMask(file.path),
+      read: () => git.run(['cat-file', 'blob', file.hash]),
+    }));
   }
 
   async #listNames(...args: readonly [string, ...string[]]): Promise<string[]> {

@@ -3,7 +3,6 @@ import type { Git } from '../../git/git.ts';
 import type { Submodules } from '../../git/origin/submodules.ts';
 import type { Supplements } from '../../git/origin/supplements.ts';
 import { toFileTree } from '../../git/reader/blobs.ts';
-import { listCommitFiles } from '../../git/shallow-clone.ts';
 import type { Snapshot, Snapshots } from '../../git/snapshots.ts';
 import { isManifest } from './packages/ecosystems.ts';
 import type { ShownFiles, WorkspaceState } from './packages/installer.ts';
@@ -81,9 +80,9 @@ export class WorkspaceStates {
   }
 
   async #loadKeys({ keyFiles }: Submodules): Promise<WorkspaceKeys> {
-    const { git, access } = this.#parts;
+    const { git, access, snapshots } = this.#parts;
     const hidden = await this.listHidden();
-    const base = (await listCommitFiles(this.#baseSha, git)).filter(({ path }) => !hidden.has(path));
+    const base = (await snapshots.load(this.#baseSha)).files.filter(({ path }) => !hidden.has(path));
     return WorkspaceKeys.load({ git, access, base, ofSubmodules: keyFiles });
   }
 
@@ -102,7 +101,7 @@ export class WorkspaceStates {
   }
 
   async #listTree(sha: string): Promise<FileTree> {
-    return toFileTree(this.#parts.git, await listCommitFiles(sha, this.#parts.git));
+    return toFileTree(this.#parts.git, (await this.#parts.snapshots.load(sha)).files);
   }
 
   #forInstallations(snapshot: Snapshot, hidden: ReadonlySet<string>): Promise<Snapshot> {

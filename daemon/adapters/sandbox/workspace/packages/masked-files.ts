@@ -3,7 +3,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { KEY_MASK } from '#protocols/secrets/replace-secrets.ts';
 import type { SandboxCommand } from '#roles/ports/code/workspace.ts';
-import { toPackPrefix } from '../../../git/origin/minimal-git.ts';
+import { toPackPrefix } from '../../../git/origin/packs.ts';
 import type { InstallSession } from '../registries/session.ts';
 import { START_MARKER, WORK_DIR } from '../sandbox-args.ts';
 import type { WorkspaceKeys } from '../workspace-keys.ts';
