@@ -1,5 +1,6 @@
 import { readObject, readObjects, readText, readTexts } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
+import { listByName } from './lookups.ts';
 import { formatSome } from './render.ts';
 import { readName } from './summaries/summary.ts';
 import { suggestsSecret } from './withhold.ts';
@@ -62,7 +63,7 @@ export function listAddresses(
 
 function listSettings(container: JsonObject, podSpec: JsonObject, configMaps: readonly JsonObject[]): Setting[] {
   const readMap = (configMap: string, key = ''): Setting[] => {
-    const map = configMaps.find((each) => readName(each) === configMap);
+    const [map] = listByName(configMaps, configMap);
     return Object.entries(readObject(map, 'data'))
       .filter(([variable]) => key === '' || variable === key)
       .flatMap(([variable, values]) => [values].flat().map((value) => ({ variable, configMap, value: String(value) })));
@@ -109,12 +110,12 @@ function findService(
 ): { readonly service?: JsonObject } | undefined {
   const labels = host.replace(/\.svc(?:\..*)?$/, '').split('.');
   const [name, namespace] = labels.length === 1 ? [host, own] : labels.slice(-2);
-  const neighbours = services.filter((service) => readText(service, 'metadata.namespace') === namespace);
-  const service = neighbours.find((each) => readName(each) === name);
+  const isNeighbour = (service: JsonObject) => readText(service, 'metadata.namespace') === namespace;
+  const service = listByName(services, name).find(isNeighbour);
   if (service !== undefined) return { service };
   // `api.example.dev` is more likely a public name than a Pod in the namespace `dev`.
   const isInternal = labels.length <= 2 || /\.svc(?:\.|$)/.test(host);
-  return isInternal && (namespace === own || neighbours.length > 0) ? {} : undefined;
+  return isInternal && (namespace === own || services.some(isNeighbour)) ? {} : undefined;
 }
 
 /** A Service without a cluster IP is only a name in DNS, so every port works. */

@@ -1,6 +1,7 @@
 import { readObject, readObjects, readPairs, readText, readTexts } from '#lib/fields.ts';
-import { asObject, type JsonObject } from '#lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 import { joinParts } from '../context/tools/node-tool.ts';
+import { narrowByLabels, readLabels } from './lookups.ts';
 
 /** https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors */
 
@@ -16,8 +17,9 @@ export function formatSelector(selector: JsonObject): string {
 }
 
 export function selectObjects(objects: readonly JsonObject[], selector: JsonObject): JsonObject[] {
+  const matchLabels = readObject(selector, 'matchLabels');
   const requirements = [
-    ...Object.entries(readObject(selector, 'matchLabels')).map(([key, value]) => ({
+    ...Object.entries(matchLabels).map(([key, value]) => ({
       key,
       operator: 'In',
       values: [value],
@@ -28,9 +30,8 @@ export function selectObjects(objects: readonly JsonObject[], selector: JsonObje
       values: readTexts(expression, 'values') as readonly unknown[],
     })),
   ];
-  return objects.filter((object) => {
-    // This runs for each pair of a Service and a Pod.
-    const labels = asObject(asObject(object.metadata).labels);
+  return narrowByLabels(objects, matchLabels).filter((object) => {
+    const labels = readLabels(object);
     return requirements.every(({ key, operator, values }) =>
       operator === 'In' || operator === 'NotIn'
         ? values.includes(labels[key]) === (operator === 'In')

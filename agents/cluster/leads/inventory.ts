@@ -4,6 +4,7 @@ import { sumBy } from '#lib/sum.ts';
 import { compareText } from '#protocols/ids.ts';
 import { type ClusterKind, COMMON_KINDS, formatKind } from '#roles/ports/node-tools.ts';
 import { formatEvents, readTime } from '../events.ts';
+import { listByName } from '../lookups.ts';
 import { type Related, readName, type Summary } from '../summaries/summary.ts';
 import { SUMMARIES } from '../summaries.ts';
 import type { Usage } from '../usage.ts';
@@ -99,7 +100,7 @@ export class Inventory {
   }
 
   find(resource: Resource, namespace: string, name: string): JsonObject | undefined {
-    return this.list(resource, namespace).find((each) => readName(each) === name);
+    return listByName(this.list(resource, namespace), name)[0];
   }
 
   /** Only then may a check conclude that an object does not exist. */

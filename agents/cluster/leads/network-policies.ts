@@ -1,5 +1,6 @@
 import { readNumber, readObject, readObjects, readText, readTexts } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
+import { defineSelectorLookup } from '../lookups.ts';
 import { selectObjects } from '../selectors.ts';
 import { listContainers } from '../summaries/workloads.ts';
 import { type Inventory, readNamespace } from './inventory.ts';
@@ -18,6 +19,8 @@ export interface Connection {
 }
 
 const NAME_LABEL = 'kubernetes.io/metadata.name';
+
+const lookUpPolicies = defineSelectorLookup((policy: JsonObject) => readObject(policy, 'spec.podSelector.matchLabels'));
 
 /** Returns the policies that apply to an end of a connection, if none of them allows it. What is unknown is allowed. */
 export function findBlocking(connection: Connection, inventory: Inventory): JsonObject[] {
@@ -42,9 +45,9 @@ export function findBlocking(connection: Connection, inventory: Inventory): Json
 
 /** @param pod or a template with its namespace */
 export function listApplying(pod: JsonObject, inventory: Inventory, namespace = readNamespace(pod)): JsonObject[] {
-  return inventory
-    .list('networkpolicies', namespace)
-    .filter((policy) => selects(readObject(policy, 'spec.podSelector'), pod));
+  return lookUpPolicies(inventory.list('networkpolicies', namespace), pod).filter((policy) =>
+    selects(readObject(policy, 'spec.podSelector'), pod),
+  );
 }
 
 /** An empty list allows everything. */

@@ -1,15 +1,17 @@
 import { readObjects, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
+import { defineLookup } from '#lib/lookup.ts';
 import { joinParts } from '../../context/tools/node-tool.ts';
+import { defineSelectorLookup } from '../lookups.ts';
 import { listConfigMaps } from '../rollouts/config-maps.ts';
 import { selectObjects } from '../selectors.ts';
 import { formatFields, readName } from '../summaries/summary.ts';
 import { DNS_NAMESPACE, isRefusedByApi, needsDns } from './causes.ts';
-import type { Route } from './checks/routes.ts';
+import { lookUpRoutes, type Route } from './checks/routes.ts';
 import { formatSubject, type Subject, toSubject } from './draft.ts';
 import { KINDS, type Resource, readNamespace } from './inventory.ts';
 import { listApplying } from './network-policies.ts';
-import type { Other } from './reading/reduce.ts';
+import { type Other, readWrites } from './reading/reduce.ts';
 import { listReferences, refersTo } from './references.ts';
 import type { Examined, Scene } from './scene.ts';
 import { formatLabels } from './workloads.ts';
@@ -38,6 +40,12 @@ export interface Use {
 /** The summary of a Service leaves these out, because they are rarely set. */
 const SERVICE_MODES = ['sessionAffinity', 'internalTrafficPolicy', 'externalTrafficPolicy'];
 
+const lookUpScalers = defineLookup<JsonObject>((all) =>
+  all.map(({ spec }) => listReferences(spec).map(({ name }) => name)),
+);
+const lookUpReferring = defineLookup<Other>((all) => all.map(({ references }) => references.map(({ name }) => name)));
+const lookUpSelecting = defineSelectorLookup(({ selects }: Other) => selects);
+
 /** Finds the objects whose change can affect a workload. */
 export class Uses {
   readonly #scene: Scene;
@@ -45,6 +53,7 @@ export class Uses {
   /** Those that can apply to a workload, by namespace. */
   readonly #others: ReadonlyMap<string, readonly Other[]>;
   readonly #direct = new Map<Examined, Use[]>();
+  readonly #lastWrites = new Map<JsonObject, number>();
 
   constructor(scene: Scene, routes: readonly Route[]) {
     this.#scene = scene;
@@ -56,8 +65,11 @@ export class Uses {
     this.#others = Map.groupBy(others, readNamespace);
   }
 
-  /** Includes what the workloads behind its calls use, and what its errors point to. */
-  listAll(workload: Examined): Use[] {
+  /**
+   * Includes what the workloads behind its calls use, and what its errors point to.
+   * @param from the calls may lead to the whole namespace, so objects behind them count only if written since then
+   */
+  listAll(workload: Examined, from: number): Use[] {
     const { inventory } = this.#scene;
     const name = formatSubject(workload);
     const called = this.#scene.addDependencies([workload]).slice(1);
@@ -69,11 +81,13 @@ export class Uses {
       ...this.listDirect(workload),
       ...workload.calls.map(({ service }) => this.#toUse('services', service, `${name} calls it`)),
       ...called.flatMap((each, at) =>
-        this.listDirect(each).map((use) => ({
-          ...use,
-          distance: at + 1,
-          how: use.subject === each ? `${name} depends on it` : `${use.how}, and ${name} depends on that`,
-        })),
+        this.listDirect(each)
+          .filter((use) => use.subject === each || this.#readLastWrite(use.object) >= from)
+          .map((use) => ({
+            ...use,
+            distance: at + 1,
+            how: use.subject === each ? `${name} depends on it` : `${use.how}, and ${name} depends on that`,
+          })),
       ),
       ...this.#listCallers(workload),
       ...this.#listAdmitting(workload),
@@ -87,6 +101,12 @@ export class Uses {
       ),
     ];
     return [...Map.groupBy(uses, ({ object }) => object).values()].flatMap((same) => same.slice(0, 1));
+  }
+
+  #readLastWrite(object: JsonObject): number {
+    return this.#lastWrites.getOrInsertComputed(object, () =>
+      Math.max(...readWrites(object).map(({ time }) => Date.parse(time) || 0)),
+    );
   }
 
   /** Another caller can use up what a workload offers, or what that workload needs of a third. */
@@ -143,7 +163,9 @@ export class Uses {
     const applies = ({ selects, references }: Other) =>
       (selects !== undefined && selectObjects([template], { matchLabels: selects }).length > 0) ||
       references.some((reference) => reference.kind !== '' && refersTo(reference, namespace, workload));
-    const routes = this.#routes.filter((route) => route.services.some((service) => services.includes(service)));
+    const routes = lookUpRoutes(this.#routes, services);
+    const others = this.#others.get(namespace) ?? [];
+    const related = new Set([...lookUpSelecting(others, template), ...lookUpReferring(others, [workload.name])]);
     return [
       ...(object ? [{ subject: workload, workload, object, how: '', isHarmlessWhenNew: true }] : []),
       ...listConfigMaps(template)
@@ -158,12 +180,11 @@ export class Uses {
       ...listApplying(template, inventory, namespace).map((each) =>
         this.#toUse('networkpolicies', each, `it applies to ${name}`),
       ),
-      ...inventory
-        .list('horizontalpodautoscalers', namespace)
+      ...lookUpScalers(inventory.list('horizontalpodautoscalers', namespace), [workload.name])
         .filter(isTarget)
         .map((each) => this.#toUse('horizontalpodautoscalers', each, `it scales ${name}`)),
-      ...(this.#others.get(namespace) ?? [])
-        .filter(applies)
+      ...others
+        .filter((each) => related.has(each) && applies(each))
         .map((each) => ({ subject: toSubject(each.kind, each), object: each, how: `it applies to ${name}` })),
     ];
   }

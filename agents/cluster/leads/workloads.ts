@@ -1,6 +1,7 @@
 import { readObject, readObjects, readText, readTexts } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { type Address, listAddresses } from '../addresses.ts';
+import { defineSelectorLookup } from '../lookups.ts';
 import { formatSome } from '../render.ts';
 import { selectObjects } from '../selectors.ts';
 import { readName } from '../summaries/summary.ts';
@@ -27,6 +28,8 @@ const KINDS = [
   ['DaemonSet', 'daemonsets'],
   ['CronJob', 'cronjobs'],
 ] as const;
+
+const lookUpServices = defineSelectorLookup((service: JsonObject) => readObject(service, 'spec.selector'));
 
 interface Group {
   readonly subject: Subject;
@@ -68,7 +71,7 @@ function toWorkload(
   const { namespace } = subject;
   const path = subject.kind === 'CronJob' && !job ? 'spec.jobTemplate.spec.template' : 'spec.template';
   const template = object ? readObject(job ?? object, path) : (pods[0] ?? {});
-  const services = inventory.list('services', namespace);
+  const services = lookUpServices(inventory.list('services', namespace), template);
   return {
     ...subject,
     object,

@@ -1,6 +1,7 @@
 import { readObject, readObjects, readText, readTexts } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { joinParts } from '../../context/tools/node-tool.ts';
+import { listByName } from '../lookups.ts';
 import { formatSome } from '../render.ts';
 import {
   formatFields,
@@ -102,7 +103,7 @@ function findBackendProblem(backend: JsonObject, ingress: JsonObject, services: 
 }
 
 function findServiceProblem(backend: JsonObject, services: readonly JsonObject[]): string | false {
-  const service = services.find((each) => readName(each) === backend.name);
+  const [service] = listByName(services, backend.name);
   if (service === undefined) return `the Service ${backend.name} does not exist`;
   const ports = readObjects(service, 'spec.ports').flatMap(({ port, name }) => [String(port), name]);
   return (

@@ -18,6 +18,9 @@ const CALLER_MS = 2 * MINUTE_MS;
 const SKEW_MS = 1_000;
 const MAX_TROUBLED = 50;
 
+/** Many workloads share a change, and only one of their drafts is kept, so its texts are written afterwards. */
+type Candidate = Omit<Draft, 'state' | 'evidence'> & { readonly explain: () => Pick<Draft, 'state' | 'evidence'> };
+
 /**
  * Finds the changes that trouble followed, and recent ones that may have left no trace in the cluster.
  * @param found the leads of the other checks
@@ -46,8 +49,9 @@ export function checkChanges(scene: Scene, found: readonly Draft[]): Draft[] {
     ...recent,
   ];
   return [...Map.groupBy(sorted, ({ subject }) => formatSubject(subject)).values()].flatMap((same) =>
-    same.slice(0, 1).map((first) => ({
+    same.slice(0, 1).map(({ explain, ...first }) => ({
       ...first,
+      ...explain(),
       affects: same.flatMap(({ layer, affects = [] }) => (layer === first.layer ? affects : [])),
     })),
   );
@@ -59,35 +63,41 @@ function listCauses(
   isExplained: boolean,
   uses: Uses,
   now: number,
-): (Draft & { readonly distance: number })[] {
+): (Candidate & { readonly distance: number })[] {
   const { since, isStartKnown, isSerious } = trouble;
   const isClose = ({ time }: Change) => isStartKnown && since - time < CLOSE_MS;
   // Of the changes just before the trouble, the likeliest has a known effect, is no caller's, or else is the last.
   const weigh = (change: Change) => (isClose(change) ? 4 + (change.effect ? 2 : 0) + Number(!change.isCaller) : 0);
   const changes = uses
-    .listAll(workload)
+    .listAll(workload, since - LISTED_MS)
     .flatMap((use) => findChange(use, workload, since - (use.isCaller ? CALLER_MS : LISTED_MS), since + SKEW_MS) ?? [])
     .sort((a, b) => weigh(b) - weigh(a) || b.time - a.time);
+  let changed: readonly string[] | undefined;
+  const listChanged = () =>
+    (changed ??= changes.map((each) => `${formatSubject(each.subject)} (${formatAge(now - each.time)} ago)`));
   return changes.map((change, at) => {
-    const before = isStartKnown ? `${formatAge(since - change.time)} before` : 'before';
     const isOwn = change.subject === workload;
-    const others = changes
-      .filter((each) => each !== change)
-      .map((each) => `${formatSubject(each.subject)} (${formatAge(now - each.time)} ago)`);
+    const explain = () => {
+      const before = isStartKnown ? `${formatAge(since - change.time)} before` : 'before';
+      const others = listChanged().toSpliced(at, 1);
+      return {
+        state: `${describe(change, now)}, ${before} ${isOwn ? 'it' : formatSubject(workload)} began to fail: ${trouble.text}`,
+        evidence: [
+          change.record,
+          !isOwn && change.how,
+          change.summarize?.(),
+          others.length > 0 && `other changes before it: ${formatSome(others, 4)}`,
+        ],
+      };
+    };
     const isLikely = isSerious && !isExplained && (at === 0 || !change.isCaller);
     return {
       subject: change.subject,
       isStrong: isLikely && isClose(change) && isWorse(workload, now) && (at === 0 || isOwn),
       layer: !isLikely ? 'recent' : isOwn ? 'program' : 'change',
-      state: `${describe(change, now)}, ${before} ${isOwn ? 'it' : formatSubject(workload)} began to fail: ${trouble.text}`,
       // What is wrong with the changed workload itself says more than what others notice of it.
       isAside: change.workload?.trouble !== undefined || change.workload?.fault !== undefined,
-      evidence: [
-        change.record,
-        !isOwn && change.how,
-        change.summarize?.(),
-        others.length > 0 && `other changes before it: ${formatSome(others, 4)}`,
-      ],
+      explain,
       affects: isOwn ? [] : [workload],
       distance: change.distance ?? 0,
     };
@@ -101,17 +111,19 @@ function isWorse({ fault, log, calls, errors }: Examined, now: number): boolean 
 }
 
 /** A wrong route or setting often fails no Pod, and logs nothing. */
-function listRecent(workload: Examined, uses: Uses, now: number): Draft[] {
-  return uses.listDirect(workload).flatMap((use): Draft | [] => {
+function listRecent(workload: Examined, uses: Uses, now: number): Candidate[] {
+  return uses.listDirect(workload).flatMap((use): Candidate | [] => {
     const change = findChange(use, workload, now - LISTED_MS, Infinity);
     if (change === undefined) return [];
     return {
       subject: use.subject,
       isStrong: false,
       layer: 'recent',
-      state: describe(change, now),
       isAside: true,
-      evidence: [change.record, use.subject !== workload && use.how, use.summarize?.()],
+      explain: () => ({
+        state: describe(change, now),
+        evidence: [change.record, use.subject !== workload && use.how, use.summarize?.()],
+      }),
       affects: use.subject === workload ? [] : [workload],
       time: change.time,
     };

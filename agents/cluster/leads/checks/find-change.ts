@@ -29,20 +29,21 @@ export interface Change extends Use {
 /** Returns the last change of an object in a period that is no part of the installation of its user. */
 export function findChange(use: Use, user: Examined, from: number, to: number): Change | undefined {
   const installed = readCreation(user.object ?? user.pods.at(-1));
-  const changes = [...listWritten(use, user), ...(use.isCaller ? listScaled(use) : [])];
+  const isInPeriod = (time: number) => time >= from && time <= to;
+  const changes = [...listWritten(use, user, isInPeriod), ...(use.isCaller ? listScaled(use) : [])];
   return changes
-    .filter(({ time, verb }) => time >= from && time <= to && time > installed + (verb === CHANGED ? 0 : INSTALL_MS))
+    .filter(({ time, verb }) => isInPeriod(time) && time > installed + (verb === CHANGED ? 0 : INSTALL_MS))
     .sort((a, b) => b.time - a.time)[0];
 }
 
 const [CHANGED, CREATED] = ['was changed', 'was created'];
 
-function listWritten(use: Use, user: Examined): Change[] {
+function listWritten(use: Use, user: Examined, isInPeriod: (time: number) => boolean): Change[] {
   const { object, workload, subject } = use;
   // Labels and annotations change often and mean little, except to the controllers of routes and to admission.
   const matters = ({ fields }: Write) => use.hasActiveMetadata || fields.some((field) => !field.startsWith('metadata'));
   return readWrites(object)
-    .filter(matters)
+    .filter((write) => isInPeriod(Date.parse(write.time)) && matters(write))
     .flatMap((write): Change | [] => {
       const time = Date.parse(write.time);
       const isCreation = time - readCreation(object) < STEP_MS;

@@ -1,5 +1,6 @@
 import { readObject, readObjects, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
+import { defineLookup } from '#lib/lookup.ts';
 import { findClassProblem, listBackendProblems } from '../../summaries/routing.ts';
 import { isPodReady } from '../../summaries/workloads.ts';
 import { type Draft, formatSubject, formatWorkloads, type Subject, toSubject } from '../draft.ts';
@@ -14,6 +15,9 @@ export interface Route {
   readonly object: JsonObject;
   readonly services: readonly JsonObject[];
 }
+
+/** Returns the routes that lead to one of some Services. */
+export const lookUpRoutes = defineLookup<Route>((routes) => routes.map(({ services }) => services));
 
 export function listRoutes({ inventory }: Scene): Route[] {
   const toRoute = (kind: string, object: JsonObject, references: readonly Reference[]): Route => ({

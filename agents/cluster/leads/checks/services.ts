@@ -8,7 +8,7 @@ import { type Draft, formatSubject, formatWorkloads, type Subject, toSubject } f
 import type { Examined, Scene } from '../scene.ts';
 import { findMainError, quoteLine } from '../trouble.ts';
 import { formatLabels, isManual, listEndpoints, selectByHand, selectByService } from '../workloads.ts';
-import { listRoutes } from './routes.ts';
+import { listRoutes, lookUpRoutes } from './routes.ts';
 
 /** Finds Services that cannot reach a Pod. Most namespaces have an unused one, so a lead needs confirmation. */
 export function checkServices(scene: Scene): Draft[] {
@@ -23,7 +23,7 @@ export function checkServices(scene: Scene): Draft[] {
     const suffering = callers.filter(
       (each) => findCallError(each, service) || (each.fault?.isSymptom && !each.fault.isPatient),
     );
-    const routed = routes.filter(({ services }) => services.includes(service)).map((route) => route.subject);
+    const routed = lookUpRoutes(routes, [service]).map((route) => route.subject);
     const isAsked = scene.isNamed(subject) || behind.some(({ isNamed }) => isNamed);
     const finding = judge(service, { isConfirmed: suffering.length > 0 || isAsked, routed }, scene);
     if (finding === undefined) return [];

@@ -220,3 +220,13 @@ test('leads / changes / another caller of the same Service is a cause, but not o
     .map(([text, age], at): [string, number] => [at % 12 === 5 ? text : 'INFO served', age]);
   assert.doesNotMatch((await run(rare)).text, /began to fail/);
 });
+
+test('leads / changes / of several changes behind a call, each lead names the others, but none that is too old', async () => {
+  const maps = { settings: 9, flags: 20, limits: 65, colours: 75 };
+  const api = buildApp('api', { spec: { volumes: Object.keys(maps).map((name) => ({ configMap: { name } })) } });
+  const written = Object.entries(maps).map(([name, age]) => withWrite(buildItem('configmaps', name), age, 'data.mode'));
+  const { text } = await runLeads([...api, ...WEB, ...written], { logs: { web: ERRORS } });
+  assert.match(text, /before it: ConfigMap shop\/flags \(20 min ago\), ConfigMap shop\/limits \([^)]+\)$/m);
+  assert.match(text, /before it: ConfigMap shop\/settings \(9 min ago\), ConfigMap shop\/limits \([^)]+\)$/m);
+  assert.doesNotMatch(text, /colours/);
+});
