@@ -4,7 +4,7 @@ import { median } from '../median.ts';
 import { ServerProcess } from '../server-process.ts';
 import { medianRound } from '../thread-cpu.ts';
 import { type Ledger, measure, type Sample } from './measure.ts';
-import { startOurs, type Variant } from './ours.ts';
+import { DEFAULT_PAIR, PAIRS, startOurs, type Variant } from './ours.ts';
 import { PEERS, startPeer } from './peers.ts';
 import { release, type Target } from './target.ts';
 
@@ -36,11 +36,15 @@ export interface Level {
   readonly ratios: Readonly<Record<string, number>>;
 }
 
+type Kept = Readonly<Record<string, number>>;
+
 interface VariantReport {
   /** By number of connections. */
   readonly connections: Readonly<Record<string, Level>>;
   /** Results of reading the data back after kill -9. */
-  readonly kept: Readonly<Record<string, number>>;
+  readonly kept: Kept;
+  /** The same for the two nodes with default settings. */
+  readonly keptByPair?: Kept;
 }
 
 export type IngestReport = Readonly<Partial<Record<Variant, VariantReport>>>;
@@ -61,21 +65,21 @@ async function runVariant(variant: Variant, options: IngestOptions): Promise<Var
     const { against } = options;
     if (against !== undefined)
       targets.push(await startOurs(variant, { name: `mindmesh ${against}`, release: against }));
-    // With more targets, a pause would last long enough for the two nodes to lose their connection.
-    if (variant === 'peer') targets.push(await startOurs(variant, { name: 'ack: disk', ack: 'disk' }));
-    else for (const peer of PEERS) targets.push(await startPeer(peer));
+    if (variant !== 'mesh') for (const pair of PAIRS) targets.push(await startOurs(variant, pair));
+    for (const peer of PEERS) targets.push(await startPeer(peer));
     const connections: Record<string, Level> = {};
     for (const count of options.connections) {
       connections[count] = await runLevel(count, { variant, options, targets, generator, ledger });
     }
     release(targets);
-    const kept = (await ours.verify?.(ledger.get(ours) ?? [])) ?? {};
-    options.tell(
-      `${variant}: ${Object.entries(kept)
-        .map(([name, value]) => `${name} ${value}`)
-        .join(', ')}`,
-    );
-    return { connections, kept };
+    const verify = async (target: Target) => {
+      const kept = (await target.verify?.(ledger.get(target) ?? [])) ?? {};
+      const findings = Object.entries(kept).map(([name, value]) => `${name} ${value}`);
+      options.tell(`${variant}, ${target.name}: ${findings.join(', ')}`);
+      return kept;
+    };
+    const pair = targets.find(({ name }) => name === DEFAULT_PAIR);
+    return { connections, kept: await verify(ours), keptByPair: pair && (await verify(pair)) };
   } finally {
     await generator.stop();
     for (const target of targets) await target.stop();
@@ -141,6 +145,6 @@ function linesOf(variant: string, connections: number, { ours, peers, ratios }: 
     const cpu = summary.cpuMicros === undefined ? '' : `  ${summary.cpuMicros.toFixed(0).padStart(4)} µs cpu`;
     const latency = `p50 ${summary.p50.toFixed(2)} ms  p99 ${summary.p99.toFixed(2)} ms`;
     const rate = `${Math.round(summary.perSecond)}/s`.padStart(8);
-    return `${variant.padEnd(9)} ${String(connections).padStart(3)} connections  ${name.padEnd(17)} ${rate}  ${latency}${cpu}${ratio}`;
+    return `${variant.padEnd(9)} ${String(connections).padStart(3)} connections  ${name.padEnd(32)} ${rate}  ${latency}${cpu}${ratio}`;
   });
 }

@@ -47,6 +47,7 @@ export async function measure(
   const [pid] = target.name === 'ours' ? target.pids : [];
   const threads = new ThreadCpu(pid === undefined ? {} : { aggregator: pid });
   const measured = decode(await threads.during(() => generator.ask(load)));
+  await target.finish?.();
   const after = cpuSeconds(target.pids);
   failOnRefusals(target, measured);
   ledger.set(target, (ledger.get(target) ?? []).concat(measured.acknowledged));

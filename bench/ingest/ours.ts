@@ -13,6 +13,7 @@ import { Projector } from '../../roles/replica/tables/projector.ts';
 import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
 import type { Release } from '../../scripts/rigs/surface/releases.ts';
+import { untilQuiet } from '../quiet.ts';
 import { buildSlowSync } from '../shim/build-shim.ts';
 import type { Target } from './target.ts';
 
@@ -25,25 +26,34 @@ const SLOW_SYNC_MS = 2;
 const CATCH_UP_MS = 120_000;
 
 /**
- * - `plain`: one aggregator, unchanged
+ * - `plain`: one aggregator, unchanged, and the `PAIRS`
  * - `slow-sync`: the same on a slow disk
- * - `peer`: with an orchestrator that copies the events, compared with the same two nodes under `ack: disk`
  * - `mesh`: with an orchestrator and three nodes of generals, which process the events during the measurement
  */
-export const VARIANTS = ['plain', 'slow-sync', 'peer', 'mesh'] as const;
+export const VARIANTS = ['plain', 'slow-sync', 'mesh'] as const;
 export type Variant = (typeof VARIANTS)[number];
 
 /** What sets a daemon apart from `ours`, which is this checkout with its defaults. */
 interface Rival {
   readonly name: string;
   readonly release?: Release;
+  /** An orchestrator copies the events, and routes them. */
+  readonly hasPeer?: boolean;
   readonly ack?: AckMode;
 }
 
+/** By default, a node with a peer waits for the copy before it responds. */
+export const DEFAULT_PAIR = 'mindmesh, two nodes';
+export const PAIRS: readonly Rival[] = [
+  { name: DEFAULT_PAIR, hasPeer: true },
+  { name: `${DEFAULT_PAIR}, \`ack: disk\``, hasPeer: true, ack: 'disk' },
+];
+
 /** Starts the real daemon as `mindmesh run`, with its data on the disk of the temporary directory. */
-export async function startOurs(variant: Variant, { name, release, ack }: Rival = { name: 'ours' }): Promise<Target> {
+export async function startOurs(variant: Variant, rival: Rival = { name: 'ours' }): Promise<Target> {
+  const { name, release, hasPeer, ack } = rival;
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-bench-'));
-  const names = variant === 'peer' ? [AGGREGATOR, ORCHESTRATOR] : [AGGREGATOR];
+  const names = hasPeer ? [AGGREGATOR, ORCHESTRATOR] : [AGGREGATOR];
   const nodes = DEV_NODES.filter((node) => variant === 'mesh' || names.includes(node.name));
   const mesh = await DevMesh.prepare({
     dir,
@@ -68,8 +78,10 @@ export async function startOurs(variant: Variant, { name, release, ack }: Rival 
     name,
     url: `${mesh.url(AGGREGATOR)}/webhook/github`,
     secret: mesh.secret,
-    pids: [mesh.pids[AGGREGATOR] ?? 0],
-    allPids,
+    // Paused nodes would lose their connection, and then respond without a copy.
+    ...(hasPeer
+      ? { pids: allPids, pausedPids: [], finish: () => untilQuiet(allPids) }
+      : { pids: [mesh.pids[AGGREGATOR] ?? 0], pausedPids: allPids }),
     verify: (acknowledged) => verifyKept(mesh, acknowledged),
     stop: async () => {
       await killAll(mesh);
@@ -84,7 +96,9 @@ export async function startOurs(variant: Variant, { name, release, ack }: Rival 
  */
 async function verifyKept(mesh: DevMesh, acknowledged: readonly string[]): Promise<Record<string, number>> {
   const hasOrchestrator = mesh.nodes.some(({ name }) => name === ORCHESTRATOR);
-  const behind = hasOrchestrator ? await catchUp(mesh, acknowledged.length) : {};
+  const behind = hasOrchestrator
+    ? { ...(await catchUp(mesh, acknowledged.length)), lateCopies: await countLateCopies(mesh) }
+    : {};
   await killAll(mesh);
   const missing = await countMissing(mesh, AGGREGATOR, acknowledged);
   return {
@@ -105,6 +119,15 @@ async function catchUp(mesh: DevMesh, count: number): Promise<Record<string, num
   }
   const catchUpSeconds = (Date.now() - start) / 1000;
   return { behindAtEnd: count - atFirst.events.total, catchUpSeconds };
+}
+
+/** Returns the number of responses that did not wait for their copy, and so flatter the rate. */
+async function countLateCopies(mesh: DevMesh): Promise<number> {
+  const response = await fetch(`${mesh.url(AGGREGATOR)}/metrics`, {
+    headers: { authorization: `Bearer ${mesh.token}` },
+  });
+  if (!response.ok) throw new Error(`Cannot read the metrics of the aggregator: HTTP ${response.status}.`);
+  return Number(/^mindmesh_ingest_late_copies_total\S* (\d+)/m.exec(await response.text())?.[1] ?? 0);
 }
 
 /** Opens the store of a killed node, as its next start would. */

@@ -35,5 +35,5 @@ export async function startPeer(name: PeerName): Promise<Target> {
     throw error;
   }
   const pids = [...started, ...(redis ? [redis] : [])].map(({ pid }) => pid);
-  return { name, url: started[0]?.url ?? '', secret, pids, allPids: pids, stop };
+  return { name, url: started[0]?.url ?? '', secret, pids, pausedPids: pids, stop };
 }

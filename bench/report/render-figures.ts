@@ -1,6 +1,7 @@
 import { sumBy } from '../../lib/sum.ts';
 import type { AgentsReport } from '../agents/agents.ts';
 import type { FootprintReport } from '../footprint.ts';
+import { DEFAULT_PAIR } from '../ingest/ours.ts';
 import type { IngestSummary } from '../ingest/report.ts';
 import { number, table } from './markdown.ts';
 import type { Kept } from './render.ts';
@@ -19,14 +20,20 @@ export function renderFigures({ ingest, agents, footprint }: Kept): string {
   return table(['what', 'result'], rows);
 }
 
-function ingestRows({ ours, ratios = {}, variants }: IngestSummary): Row[] {
+function ingestRows({ ours, peers, ratios = {}, variants }: IngestSummary): Row[] {
   if (ours === undefined) return [];
   const count = (name: string) => number(sumBy(Object.values(variants), ({ kept }) => kept[name] ?? 0));
   const compared = Object.entries(INGEST_PEERS).flatMap(([peer, name]) =>
     ratios[peer] === undefined ? [] : `${number(ratios[peer])} × ${name}`,
   );
+  const pair = peers?.[DEFAULT_PAIR];
+  const withPeer = (perSecond: number): Row => [
+    'webhooks stored by two nodes, which is the default with a peer',
+    `${number(perSecond)} per second, with both nodes on the same cores`,
+  ];
   return [
-    ['webhooks stored', [`${number(ours.perSecond)} per second`, ...compared].join('; ')],
+    ['webhooks stored by a single node', [`${number(ours.perSecond)} per second`, ...compared].join('; ')],
+    ...(pair ? [withPeer(pair.perSecond)] : []),
     ['events lost after `kill -9`', `${count('missing')} of ${count('acknowledged')}`],
   ];
 }

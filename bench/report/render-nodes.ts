@@ -28,9 +28,7 @@ export function ingestSection({ variants, ours }: IngestSummary): Section {
   return {
     manual: paragraphs(
       `webhooks of 6–24 kB, verified, normalised and synced before the answer. Probot and fastify store nothing. \`queue\` is what people build to keep them: fastify and a BullMQ job, with a Redis that syncs before it answers. After \`kill -9\`, ${missing} of ${number(acknowledged)} acknowledged events were missing.`,
-      variants.peer === undefined
-        ? ''
-        : 'With a second node on the same machine, mindmesh [waits for its disk](delivery.md#what-2xx-means). `ack: disk` is the same pair without that wait.',
+      describePair(variants.plain?.keptByPair),
       table(
         head,
         rows.filter((row) => !isBaseline(row)),
@@ -44,10 +42,17 @@ export function ingestSection({ variants, ours }: IngestSummary): Section {
   };
 }
 
+function describePair(kept: IngestSummary['kept'] | undefined): string {
+  if (kept === undefined)
+    return 'mindmesh runs as a single node. With a peer it is slower, because it [waits for a copy](delivery.md#what-2xx-means).';
+  const count = (name: string) => number(kept[name] ?? Number.NaN);
+  return `The row \`mindmesh\` is a single node. With a peer, it [waits for the copy](delivery.md#what-2xx-means), except with \`ack: disk\`. That peer is an orchestrator on the same processors and disk. The processor time is that of both nodes, and includes the routing and the summaries that follow the load. With default settings, ${count('lateCopies')} of ${count('acknowledged')} responses came before their copy, and after \`kill -9\` the peer was missing ${count('missingAtOrchestrator')} events.`;
+}
+
 function rowsOf(variant: string, connections: string, { ours, peers, ratios }: Level): string[][] {
   return [['mindmesh', ours] as const, ...Object.entries(peers)].map(([name, summary]) => [
     connections,
-    variant === 'plain' ? name : `${name}, ${variant === 'peer' ? 'two nodes' : variant}`,
+    variant === 'plain' ? name : `${name}, ${variant}`,
     number(summary.perSecond),
     ratios[name] === undefined ? '' : number(ratios[name]),
     `${number(summary.p50)} / ${number(summary.p99)}`,

@@ -7,6 +7,7 @@ import { needRoot, needTool } from './need.ts';
 
 const BENCH = join(import.meta.dirname, '../../bench/main.ts');
 const SHORT = ['--rounds', '1', '--seconds', '0.3', '--warmup', '0.2', '--connections', '1,4', '--variants', 'plain'];
+const PAIR = 'mindmesh, two nodes';
 
 /** Simulates a user whose PATH lacks Debian's folder for servers. */
 process.env.PATH = `${process.env.PATH}:/usr/sbin`;
@@ -61,23 +62,29 @@ test('bench / fan-out / every event arrives at every node and every subscriber',
   assert.ok(report.threadMicros['receivers main'] > 0);
 });
 
-test('bench / ingest / measures mindmesh and its peers, reads every acknowledged event back, and prints one object at the end', async () => {
+test('bench / ingest / measures mindmesh and its peers, reads every acknowledged event back, and prints one object at the end', {
+  timeout: 300_000,
+}, async () => {
   const report = await measure('ingest', ...SHORT);
   assert.equal(report.case, 'ingest');
   assert.equal(report.connections, 4);
   assert.ok(report.ours.perSecond > 0 && report.ours.p99 >= report.ours.p50);
-  assert.deepEqual(Object.keys(report.peers), ['probot', 'fastify', 'queue', 'bare', 'least']);
+  assert.deepEqual(Object.keys(report.peers), [
+    PAIR,
+    `${PAIR}, \`ack: disk\``,
+    'probot',
+    'fastify',
+    'queue',
+    'bare',
+    'least',
+  ]);
   for (const ratio of Object.values<number>(report.ratios)) assert.ok(ratio > 0);
   assert.deepEqual(Object.keys(report.variants.plain.connections), ['1', '4']);
   assert.ok(report.kept.acknowledged > 0);
   assert.equal(report.kept.missing, 0);
-});
-
-test('bench / ingest / with a peer, compares the default with `ack: disk`, and finds every event on both disks', async () => {
-  const { ratios, kept } = await measure('ingest', ...SHORT, '--variants', 'peer');
-  assert.deepEqual(Object.keys(ratios), ['ack: disk']);
-  assert.ok(kept.acknowledged > 0);
-  assert.deepEqual([kept.missing, kept.missingAtOrchestrator], [0, 0]);
+  const { acknowledged, missing, missingAtOrchestrator } = report.variants.plain.keptByPair;
+  assert.ok(acknowledged > 0);
+  assert.deepEqual([missing, missingAtOrchestrator], [0, 0]);
 });
 
 test('bench / latency / every event is followed from its acknowledgement to the orchestrator', async () => {
