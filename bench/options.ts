@@ -49,7 +49,7 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --in-flight 1,64            dispatch
   --against RELEASE           agents, dispatch, fan-out, footprint, fortnight, incidents, ingest, latency: also runs
                               the newest release, ${NEWEST_RELEASE}
-  --profile DIR               agents, backlog, dispatch, catch-up, latency, runs: processor profiles of our processes; soak: heap snapshots
+  --profile DIR               agents, backlog, dispatch, catch-up, growth, latency, runs: processor profiles of our processes; soak: heap snapshots
   --records N                 catch-up, default 100000
   --only REGEX                growth: the features whose name or interface matches
   --nodes N                   fan-out, default 30

@@ -10,6 +10,7 @@ const MAX_BYTES = 32 * 1_024;
 /** A test runner would start these, and a review would skip the others. */
 const UNWANTED_PATH = /test|spec|\.min\.|generated/i;
 const MINIFIED = /[^\n]{1000}/;
+const KEY_NAMES = ['DB_PASSWORD', 'API_KEY', 'SESSION_SECRET', 'SMTP_PASSWORD', 'QUEUE_TOKEN'];
 
 /**
  * Returns source files that other people wrote: a fixed sample of the installed packages, which no optimisation was
@@ -51,4 +52,19 @@ export function recutFiles(files: Texts, count: number, chars: number): Texts {
       .slice(0, chars)
       .toWellFormed()}\n`;
   return Object.fromEntries(Array.from({ length: count }, (_, at) => [`added/part${at >> 6}/file${at}.js`, cut(at)]));
+}
+
+/** Returns key files as a repository of deployments has them: an `.env`, a Secret and Terraform's variables in turn. */
+export function buildKeyFiles(directory: string, count: number): Texts {
+  const build = (at: number): readonly [path: string, text: string] => {
+    const join = (format: (name: string, key: string) => string) =>
+      KEY_NAMES.map((name) => `${format(name, hash('sha256', `${directory} ${at} ${name}`, 'base64url'))}\n`).join('');
+    const path = `${directory}/service${at}`;
+    if (at % 3 === 0) return [`${path}/.env`, `PORT=8080\nHOST=service${at}\n${join((name, key) => `${name}=${key}`)}`];
+    if (at % 3 === 1)
+      return [`${path}/prod.tfvars`, `region = "eu-west-1"\n${join((name, key) => `${name} = "${key}"`)}`];
+    const head = `apiVersion: v1\nkind: Secret\nmetadata:\n  name: service${at}\ndata:\n`;
+    return [`${path}/keys.yaml`, head + join((name, key) => `  ${name}: ${btoa(key)}`)];
+  };
+  return Object.fromEntries(Array.from({ length: count }, (_, at) => build(at)));
 }

@@ -1,8 +1,9 @@
+import { resolve } from 'node:path';
 import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { median } from '../median.ts';
 import type { BenchOptions } from '../options.ts';
 import type { Feature } from './feature.ts';
-import { VIEW_FEATURES, WORK_FEATURES } from './node-features.ts';
+import { GUARDED_FEATURES, VIEW_FEATURES, WORK_FEATURES } from './node-features.ts';
 import type { Cost } from './probe.ts';
 import { LIMIT_FEATURES, ONE_LINE_REVIEW, REVIEW_FEATURES } from './review-features.ts';
 import { type Site, startSite } from './site.ts';
@@ -23,21 +24,23 @@ export interface GrowthReport {
 
 type Sample = Pick<Row, 'small' | 'large'>;
 
-const FEATURES = [...REVIEW_FEATURES, ...WORK_FEATURES, ...VIEW_FEATURES, ...LIMIT_FEATURES];
+const FEATURES = [...REVIEW_FEATURES, ...WORK_FEATURES, ...VIEW_FEATURES, ...LIMIT_FEATURES, ...GUARDED_FEATURES];
 /** A view is so cheap that one periodic job of a node would multiply its cost. */
 const VIEW_SAMPLES = 3;
 const MAX_RATIO = 12;
 const MAX_CONSTANT_RATIO = 2;
 
 /** Runs every feature at a small site and at one ten times as large, in turns. Each round has new sites. */
-export async function runGrowth({ rounds, only, tell }: BenchOptions): Promise<GrowthReport> {
+export async function runGrowth({ rounds, only, profileDir, tell }: BenchOptions): Promise<GrowthReport> {
   const features = FEATURES.filter((each) => each === ONE_LINE_REVIEW || only.test(describe(each)));
   const samples = new Map<Feature, Sample[]>(features.map((feature) => [feature, []]));
   const daemon = await releasedDaemon();
+  const profiling = profileDir === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${resolve(profileDir)}`];
+  const profiled = { ...daemon, args: [...profiling, ...daemon.args] };
   for (let round = 1; round <= rounds; round++) {
     tell(`round ${round} of ${rounds}: starting the sites`);
     await using stack = new AsyncDisposableStack();
-    const [small, large] = [await startSite(1, daemon, stack), await startSite(10, daemon, stack)];
+    const [small, large] = [await startSite(1, daemon, stack), await startSite(10, profiled, stack)];
     // Fills the code cache.
     for (const site of [small, large]) await measure(ONE_LINE_REVIEW, site);
     for (const feature of features) {

@@ -7,6 +7,8 @@ import { buildAnswer, DEFECT } from '../reviews/scripted-answers.ts';
 export const FLAWED = { 'src/first.js': 'export const first = (items) => items[0].name;\n' } as const;
 /** In a change, this makes the reviewer use each tool of the repository once. */
 export const EXPLORE = 'exploreTheRepository();';
+/** In an issue, this makes the developer run a command. */
+export const TRY = 'Run the tests first.';
 export const REPLY = 'The list can be empty after a refund.';
 export const DIAGNOSIS = 'The database is unreachable.';
 
@@ -17,6 +19,8 @@ const CALLS = Object.entries({
   read_file: { path: 'src/total.js' },
   line_history: { path: 'src/total.js', line: 1 },
 }).map(([name, args]) => ({ name, arguments: JSON.stringify(args) }));
+
+const COMMAND = { name: 'run_command', arguments: JSON.stringify({ command: 'node --test', keepChanges: false }) };
 
 const [CODE, TEST] = Object.entries(changeFor('rebate')).map(([path, code]) => ({ path, code, edits: [] }));
 const FIX = { path: 'src/first.js', search: '[0].name', replace: '[0]?.name' };
@@ -29,6 +33,7 @@ const FAILING_TEST = {
 /** Answers every general in the form that it asks for. */
 export function answer({ text, tools, schema, isToldResults }: Asked): Said {
   if (text.includes(EXPLORE) && tools.includes('search_code') && !isToldResults) return { calls: CALLS };
+  if (text.includes(TRY) && tools.includes(COMMAND.name) && !isToldResults) return { calls: [COMMAND] };
   const isFlawed = text.includes('You are code-review-general') && text.includes('items[0].name');
   const findings = isFlawed ? [{ ...DEFECT, severity: 'high', where: 'src/first.js', line: 1 }] : [];
   return { value: JSON.parse(buildAnswer({ schema }, findings, chooseFields(text, Object(schema?.properties)))) };

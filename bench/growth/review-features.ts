@@ -3,7 +3,7 @@ import { GeneratedHistory, plantBugs } from '../../test/support/generated-histor
 import { startMcpCommand } from '../../test/support/mcp-command.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
 import { DEFECT } from '../reviews/scripted-answers.ts';
-import { editFiles, recutFiles, type Texts } from './corpus.ts';
+import { buildKeyFiles, editFiles, recutFiles, type Texts } from './corpus.ts';
 import type { Feature } from './feature.ts';
 import { EXPLORE, FLAWED, REPLY } from './model.ts';
 import { REPOSITORY, type Site, WAIT_MS } from './site.ts';
@@ -13,20 +13,37 @@ interface Change {
   readonly input: string;
   readonly build: (site: Site) => Texts;
   /** Added to the default branch first. */
-  readonly base?: Texts;
+  readonly base?: (site: Site) => Texts;
 }
 
-const IN_REPOSITORY = '10 000 files in the repository';
+export const IN_REPOSITORY = '10 000 files in the repository';
 const INCOMPLETE = 6;
 const FINDING = new RegExp(DEFECT.title);
 const EXCLUSIONS = Array.from({ length: 100 }, (_, at) => `!**/gen${at}/**/*.{js,ts,json}`);
+const EXCLUDING = { '.mindmesh.yaml': JSON.stringify({ reviews: { paths: EXCLUSIONS } }) };
 
 const ONE_LINE: Change = { name: 'review one line', input: IN_REPOSITORY, build: () => FLAWED };
+const WITH_TOOLS: Change = {
+  name: 'review with five tools',
+  input: IN_REPOSITORY,
+  build: () => ({ ...FLAWED, 'src/explore.js': `${EXPLORE}\n` }),
+};
+export const BESIDE_KEYS = {
+  ...WITH_TOOLS,
+  name: 'review with five tools, keys and exclusions',
+  input: '10 000 files, 1 000 key files, 100 exclusions',
+  base: ({ scale }) => ({
+    ...buildKeyFiles('deploy', 100 * scale),
+    ...Object.fromEntries(EXCLUSIONS.map((_, at) => [`src/gen${at}/client.js`, `export const version = ${at};\n`])),
+    ...EXCLUDING,
+  }),
+} satisfies Change;
 const ORDINARY: readonly Change[] = [
+  WITH_TOOLS,
   {
-    name: 'review with five tools',
-    input: IN_REPOSITORY,
-    build: () => ({ ...FLAWED, 'src/explore.js': `${EXPLORE}\n` }),
+    name: 'review key files',
+    input: '1 000 new key files',
+    build: ({ scale }) => ({ ...FLAWED, ...buildKeyFiles('staging', 100 * scale) }),
   },
   {
     name: 'review many edits',
@@ -34,20 +51,19 @@ const ORDINARY: readonly Change[] = [
     build: ({ files, scale }) => ({ ...FLAWED, ...editFiles(files, 100 * scale, 'validate(options);') }),
   },
 ];
+const LARGEST: Change = {
+  name: 'review the largest diff',
+  input: '16 MB of new code',
+  build: ({ files, scale }) => recutFiles(files, 4 * scale, 400_000),
+};
+const MOST_FILES: Change = {
+  name: 'review the most files and exclusions',
+  input: '20 000 new files',
+  build: ({ files, scale }) => recutFiles(files, 2_000 * scale, 200),
+  base: () => EXCLUDING,
+};
 /** Such a review is partial, so it need not reach the flawed file. */
-const AT_LIMITS: readonly Change[] = [
-  {
-    name: 'review the largest diff',
-    input: '16 MB of new code',
-    build: ({ files, scale }) => recutFiles(files, 4 * scale, 400_000),
-  },
-  {
-    name: 'review the most files and exclusions',
-    input: '20 000 new files',
-    build: ({ files, scale }) => recutFiles(files, 2_000 * scale, 200),
-    base: { '.mindmesh.yaml': JSON.stringify({ reviews: { paths: EXCLUSIONS } }) },
-  },
-];
+const AT_LIMITS = [LARGEST, MOST_FILES];
 
 /** The measure for the longest turn of every feature. */
 export const ONE_LINE_REVIEW = reviewWithCommand(ONE_LINE);
@@ -60,17 +76,28 @@ export const REVIEW_FEATURES: readonly Feature[] = [
   reviewOnNode(ONE_LINE),
   { ...reviewWithCommand(ONE_LINE), via: '`review URL`', prepare: prepareUrlReview },
   { name: 'answer a reply', via: 'pull request', input: IN_REPOSITORY, prepare: prepareReply },
-  ...ORDINARY.flatMap((change) => [reviewWithCommand(change), reviewOnNode(change)]),
+  ...ORDINARY.flatMap(reviewBothWays),
   { name: 'review a push of one line', via: 'pull request', input: '1 000 changed files', prepare: preparePush },
   { name: 'prove a finding', via: '`review --prove`', input: IN_REPOSITORY, isLocal: true, prepare: prepareProof },
   { name: 'backtest four bugs', via: '`backtest`', input: IN_REPOSITORY, isLocal: true, prepare: prepareBacktest },
 ];
 
 /** These come last, because they change the settings of the repository. */
-export const LIMIT_FEATURES: readonly Feature[] = AT_LIMITS.flatMap((change) => [
-  reviewWithCommand(change),
-  reviewOnNode(change),
-]);
+export const LIMIT_FEATURES: readonly Feature[] = [
+  ...reviewBothWays(LARGEST),
+  {
+    name: 'review a push of one line above the limit',
+    via: 'pull request',
+    input: LARGEST.input,
+    prepare: preparePush,
+  },
+  ...reviewBothWays(MOST_FILES),
+  ...reviewBothWays(BESIDE_KEYS),
+];
+
+function reviewBothWays(change: Change): readonly Feature[] {
+  return [reviewWithCommand(change), reviewOnNode(change)];
+}
 
 function reviewWithCommand(change: Change): Feature {
   const prepare = async (site: Site) => {
@@ -97,7 +124,7 @@ function reviewOnNode(change: Change): Feature {
 }
 
 async function pushBranch(site: Site, { base, build }: Change): Promise<string> {
-  if (base !== undefined) await site.author.push({ branch: 'main', files: base });
+  if (base !== undefined) await site.author.push({ branch: 'main', files: base(site) });
   const branch = `change-${(await site.lab.bare().refs()).size}`;
   await site.author.push({ branch, files: build(site), message: `Add ${branch}` });
   await site.settle();
@@ -149,9 +176,10 @@ function prepareReply(site: Site) {
   };
 }
 
+/** Pushes to the newest pull request. */
 async function preparePush(site: Site) {
-  const route = 'GET /repos/{owner}/{repo}/pulls/{pull_number}';
-  const branch = Object((await site.author.request(route, { pull_number: findLastRemark(site).number })).head).ref;
+  const [newest] = await site.author.all('GET /repos/{owner}/{repo}/pulls', { sort: 'created', direction: 'desc' });
+  const branch = Object(newest?.head).ref;
   return async () => {
     await site.author.push({ branch, files: { 'src/last.js': 'export const last = (items) => items.at(-1);\n' } });
     await awaitCheck(site, branch);

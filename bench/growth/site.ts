@@ -13,16 +13,16 @@ import { ACCOUNTS } from '../../test/support/github-lab/accounts.ts';
 import { startGitHubLab } from '../../test/support/github-lab/lab.ts';
 import { startModelServer } from '../../test/support/model-servers/model-server.ts';
 import { openAi } from '../../test/support/model-servers/openai.ts';
-import { formatKubeconfig, startShopApiServer } from '../../test/support/node-tools/shop-api-server.ts';
+import { formatKubeconfig } from '../../test/support/node-tools/shop-api-server.ts';
 import { startSlackLab } from '../../test/support/slack-lab.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
+import { CUSTOM_GROUP, startCluster } from './cluster.ts';
 import { sampleSources } from './corpus.ts';
 import { Meter } from './meter.ts';
 import { answer } from './model.ts';
 
 export const REPOSITORY = 'acme/app';
 const FILES_PER_SCALE = 1_000;
-const PODS_PER_SCALE = 100;
 export const WAIT_MS = 600_000;
 
 export type Site = Awaited<ReturnType<typeof startSite>>;
@@ -39,8 +39,7 @@ export async function startSite(scale: number, daemon: Launcher, stack: AsyncDis
   const lab = stack.adopt(await startGitHubLab({ repositories }), (each) => each.stop());
   const model = stack.adopt(await startModelServer(openAi, answer), (each) => each.close());
   const slack = stack.adopt(await startSlackLab({ postIntervalMs: 0 }), (each) => each.stop());
-  const pods = PODS_PER_SCALE * scale;
-  const cluster = stack.adopt(await startShopApiServer({ pods, failing: pods / 5 }), (each) => each.close());
+  const cluster = stack.adopt(await startCluster(scale, files), (each) => each.close());
   const checkout = join(dir, 'app');
   const git = (...args: string[]) => promisify(execFile)('git', args);
   await git('clone', '--quiet', lab.bare().dir, checkout);
@@ -73,7 +72,7 @@ export async function startSite(scale: number, daemon: Launcher, stack: AsyncDis
       model: { name: DEFAULT_MODELS.openai.small, classes: { large: [`openai/${DEFAULT_MODELS.openai.large}`] } },
       slack: { baseUrl: slack.baseUrl, token: { env: 'BOT_TOKEN' }, appToken: { env: 'APP_TOKEN' } },
       notices: { channels: [{ slack: '#ops', askers: [slack.people.ada] }] },
-      tools: { kubernetes: { enabled: true } },
+      tools: { kubernetes: { enabled: true, apiGroups: [CUSTOM_GROUP] } },
       jobs: { host: 'off' },
     },
   });
@@ -100,7 +99,7 @@ export async function startSite(scale: number, daemon: Launcher, stack: AsyncDis
     return `${result.stdout}${result.stderr}`;
   };
   return {
-    ...{ scale, dir, checkout, env, meter, pids, killed, files, lab, slack, client, run },
+    ...{ scale, dir, checkout, env, meter, pids, killed, files, lab, slack, model, client, run },
     author,
     /** Runs a command against the node. */
     operate: (...args: string[]) => run([...args, '--socket', mesh.node(NODE).socket]),

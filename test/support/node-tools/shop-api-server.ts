@@ -13,6 +13,10 @@ interface ShopOptions {
   readonly failing?: number;
   /** The log of a crashed container. */
   readonly log?: string;
+  /** The lines that every container has logged before. */
+  readonly earlierLog?: readonly string[];
+  /** Each workload takes its variables from the ConfigMap of its name. */
+  readonly usesConfigMaps?: boolean;
   /** Further objects, by the plural of their kind. */
   readonly objects?: Readonly<Record<string, readonly JsonObject[]>>;
   /** Kinds of the group `example.org`. The first two letters of each are its short name. */
@@ -24,7 +28,7 @@ interface ShopOptions {
 /** Serves the namespaces `shop` and `empty` over HTTP, with paging and with selectors of equality. */
 export async function startShopApiServer(options: ShopOptions = {}) {
   const { pods = 10, failing = 5, log = 'error: cannot connect to postgres:5432: no such host', reject } = options;
-  const objects = { ...buildObjects(pods, failing), ...options.objects };
+  const objects = { ...buildObjects(pods, failing, options), ...options.objects };
   const resources = (options.customKinds ?? []).map((kind) => {
     const name = kind.toLowerCase();
     return { name: `${name}s`, kind, shortNames: [name.slice(0, 2)], namespaced: true, verbs: ['get', 'list'] };
@@ -53,7 +57,9 @@ export async function startShopApiServer(options: ShopOptions = {}) {
       wanted.every(([path = '', value]) => readText(item, path) === value),
     );
     const line = part && JSON.stringify(items).includes('CrashLoopBackOff') ? log : 'listening';
-    if (part) return void response.end(`${query.has('timestamps') ? `${ago(1)} ` : ''}${line}\n`);
+    const time = query.has('timestamps') ? `${ago(1)} ` : '';
+    if (part)
+      return void response.end([...(options.earlierLog ?? []), line].map((each) => `${time}${each}\n`).join(''));
     if (name) return items[0] ? send(200, items[0]) : send(404, { message: `${kind} "${name}" not found` });
     const start = Number(query.get('continue'));
     const end = start + Number(query.get('limit') ?? items.length);
@@ -83,9 +89,13 @@ function ago(minutes: number): string {
   return new Date(Date.now() - minutes * 60_000).toISOString().replace(/\.\d+/, '');
 }
 
-function buildObjects(pods: number, failing: number): Readonly<Record<string, readonly JsonObject[]>> {
+function buildObjects(
+  pods: number,
+  failing: number,
+  options: ShopOptions,
+): Readonly<Record<string, readonly JsonObject[]>> {
   const apps = Array.from({ length: pods / PODS_PER_DEPLOYMENT }, (_, at) =>
-    buildApp(NAMES[at] ?? `app${at}`, at * PODS_PER_DEPLOYMENT < failing),
+    buildApp(NAMES[at] ?? `app${at}`, at * PODS_PER_DEPLOYMENT < failing, options),
   );
   return {
     namespaces: ['shop', 'empty'].map((name) => ({ metadata: { name } })),
@@ -96,7 +106,7 @@ function buildObjects(pods: number, failing: number): Readonly<Record<string, re
   };
 }
 
-function buildApp(app: string, isFailing: boolean) {
+function buildApp(app: string, isFailing: boolean, { usesConfigMaps }: ShopOptions) {
   const [labels, image, set] = [{ app }, `registry.example/${app}:1.4.2`, `${app}-6d5f7`];
   const buildMetadata = (name: string, kind?: string, owner?: string) => ({
     name,
@@ -107,7 +117,8 @@ function buildApp(app: string, isFailing: boolean) {
     annotations: { 'deployment.kubernetes.io/revision': '1' },
     ownerReferences: kind && [{ kind, name: owner, uid: owner, controller: true }],
   });
-  const template = { metadata: { labels }, spec: { containers: [{ name: app, image }] } };
+  const envFrom = usesConfigMaps ? [{ configMapRef: { name: app } }] : undefined;
+  const template = { metadata: { labels }, spec: { containers: [{ name: app, image, envFrom }] } };
   const spec = { replicas: PODS_PER_DEPLOYMENT, selector: { matchLabels: labels }, template };
   const ready = isFailing ? 0 : spec.replicas;
   const status = {
