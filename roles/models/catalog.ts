@@ -55,9 +55,9 @@ export const CATALOG: readonly KnownModel[] = [
   { name: 'gpt-6-astra', ...GPT, prices: gptPrices(10, 50, 1) },
   { name: 'gpt-6-sol', ...GPT, prices: gptPrices(2, 10, 0.2) },
   { name: 'gpt-6-luna', ...GPT, prices: gptPrices(0.1, 0.5, 0.01) },
-  // The lower prices of $4 and $20 were valid only until November 2026.
-  { name: 'gpt-5.6', ...GPT, prices: gptPrices(5, 30, 0.5) },
-  { name: 'gpt-5.6-sol', ...GPT, prices: gptPrices(5, 30, 0.5) },
+  // OpenAI promised these reduced prices at least until November 2026. They were $5 and $30 before.
+  { name: 'gpt-5.6', ...GPT, prices: gptPrices(4, 20, 0.4) },
+  { name: 'gpt-5.6-sol', ...GPT, prices: gptPrices(4, 20, 0.4) },
   { name: 'gpt-5.6-terra', ...GPT, prices: gptPrices(2, 12, 0.2) },
   { name: 'gpt-5.6-luna', ...GPT, prices: gptPrices(0.2, 1.2, 0.02) },
   { name: 'gpt-5.5', ...GPT, prices: gptPrices(5, 30, 0.5, 5) },
@@ -81,7 +81,7 @@ export const CATALOG: readonly KnownModel[] = [
   { name: 'claude-opus-4-8', ...CLAUDE, prices: claudePrices(5, 25) },
   { name: 'claude-opus-4-7', ...CLAUDE, prices: claudePrices(5, 25) },
   { name: 'claude-opus-4-6', ...CLAUDE_4_6, prices: claudePrices(5, 25) },
-  { name: 'claude-sonnet-5-6', ...CLAUDE, prices: claudePrices(2, 10) },
+  { name: 'claude-sonnet-5-6', ...CLAUDE, prices: claudePrices(2, 10, 0.1) },
   { name: 'claude-sonnet-5-5', ...CLAUDE, prices: claudePrices(2, 10, 0.1) },
   { name: 'claude-sonnet-5', ...CLAUDE, prices: claudePrices(2, 10) },
   { name: 'claude-sonnet-4-6', ...CLAUDE_4_6, prices: claudePrices(3, 15) },
@@ -104,8 +104,8 @@ export const CATALOG: readonly KnownModel[] = [
   { name: 'claude-sonnet-4-5', checked: CHECKED, shutdownDate: '2026-11-30', successor: 'claude-sonnet-5-5' },
   { name: 'claude-sonnet-4', checked: CHECKED, shutdownDate: '2026-06-15', successor: 'claude-sonnet-5-5' },
 
-  { name: 'mistral-small-latest', ...MISTRAL, prices: { input: 0.15, output: 0.6 } },
-  { name: 'mistral-medium-latest', ...MISTRAL, prices: { input: 1.5, output: 7.5 } },
+  { name: 'mistral-small-latest', ...MISTRAL, prices: { input: 0.15, output: 0.6, cachedInput: 0.015 } },
+  { name: 'mistral-medium-latest', ...MISTRAL, prices: { input: 1.5, output: 7.5, cachedInput: 0.15 } },
   {
     name: 'mistral-large-latest',
     ...MISTRAL,
