@@ -130,6 +130,7 @@ for (const [id, dialect, settings, createCache] of SERVERS) {
 
     await alice.push({ branch: 'average', files: { 'api/total.py': 'total = cents / max(1, rows)\n' } });
     const push = await waitForRequest('max(1, rows)', 'You are code-review-general');
-    assertCached(push, [...INSTRUCTIONS, ...FOR_ALL, ...FOR_API], ['max(1, rows)', 'Your remarks that are still open']);
+    const cached = [...INSTRUCTIONS, ...FOR_ALL, 'You are code-review-general', ...FOR_API];
+    assertCached(push, cached, ['max(1, rows)', 'Your remarks that are still open']);
   });
 }

@@ -27,8 +27,7 @@ export async function scriptedGenerals(names: readonly string[] = []): Promise<L
     const finding = { severity: 'low', title, detail: 'Worth a look before it is merged.' };
     const answer = { ...SILENT, summary: 'A small change.', findings: [finding] };
     // There is nothing new to say about later events, e.g. of a review.
-    const userMessage = new RegExp(`^Event of kind pr_created[^]*\nYou are ${general}`, 'm');
-    model.on({ userMessage }, { content: JSON.stringify(answer) });
+    model.on({ userMessage: matchReview('pr_created', general) }, { content: JSON.stringify(answer) });
   }
   // Generals that set labels are asked for labels.
   for (const systemMessage of ['You are triage-general', 'You are priority-general']) {
@@ -37,6 +36,11 @@ export async function scriptedGenerals(names: readonly string[] = []): Promise<L
   model.on({ userMessage: /./ }, { content: JSON.stringify(SILENT) });
   await model.start();
   return model;
+}
+
+/** Matches the prompt of a review, in which the role of the general may precede or follow the event. */
+export function matchReview(kind: string, general = 'code-review-general', text = ''): RegExp {
+  return new RegExp(`^(?=(?:[^]*\n)?Event of kind ${kind})(?=(?:[^]*\n)?You are ${general})(?=[^]*${text})`);
 }
 
 /** Matches all user messages of a conversation, whereas `userMessage` matches only the last. */

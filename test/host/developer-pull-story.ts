@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { parseRemarkId } from '../../protocols/effects/marker.ts';
 import { IssueStory } from '../e2e/issue-story.ts';
-import { hasBeenTold } from '../e2e/scripted-generals.ts';
+import { hasBeenTold, matchReview } from '../e2e/scripted-generals.ts';
 import type { StoryMesh } from '../e2e/story-mesh.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -66,7 +66,7 @@ export class PullStory {
   scriptReviewer(answer: { findings?: readonly object[]; settled?: readonly string[] }, gate?: Promise<void>): void {
     const review = { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9, ...answer };
     this.#story.model.prependFixture({
-      match: { userMessage: /^Event of kind pr_updated[\s\S]*\nYou are code-review-general/ },
+      match: { userMessage: matchReview('pr_updated') },
       response: async () => {
         await gate;
         return { content: JSON.stringify(review) };

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import * as z from 'zod';
+import { matchReview } from '../e2e/scripted-generals.ts';
 import { StoryMesh } from '../e2e/story-mesh.ts';
 import { isVerified } from '../support/github-lab/git-objects.ts';
 import { applySuggestion } from '../support/github-lab/suggestions.ts';
@@ -54,11 +55,7 @@ describe('/mindmesh fix', () => {
     };
     const review = { summary: 'Read.', findings: isFound ? [finding] : [], recommendations: [], confidence: 0.9 };
     model.prependFixture({
-      match: {
-        userMessage: new RegExp(
-          `^Event of kind pr_created(?=[^]*${path})[^]*\nYou are (?:code-review|security)-general`,
-        ),
-      },
+      match: { userMessage: matchReview('pr_created', '(?:code-review|security)-general', path) },
       response: { content: JSON.stringify(review) },
     });
     const first = await lab.as('bob').push({ branch: name, files: { [path]: `// In cents.\n${WRONG}\n` } });

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
 import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
+import { matchReview } from '../e2e/scripted-generals.ts';
 import { StoryMesh } from '../e2e/story-mesh.ts';
 import { type CollectedSpan, startCollector } from '../support/collector.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
@@ -114,7 +115,7 @@ describe('host / traces', { timeout: 900_000 }, () => {
   it('a task outlasts a kill in its trace, and is an error if it was not done', async () => {
     let restarted: Promise<void> | undefined;
     story.model.prependFixture({
-      match: { userMessage: /src\/doomed\.js.*You are code-review-general/s },
+      match: { userMessage: matchReview('pr_', 'code-review-general', 'src/doomed.js') },
       response: () => {
         restarted ??= restartGeneral('SIGKILL');
         return { content: 'Looks good to me!' };

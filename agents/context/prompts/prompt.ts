@@ -25,8 +25,8 @@ export interface Prompts {
   readonly user: string;
 }
 
-/** `task` holds the general-specific part if `system` and `user` are shared by all shipped reviewers. */
-export type ReviewPrompts = Prompts & { readonly task?: string };
+/** `role` and `task` hold the general-specific parts if `system` and `user` are shared by all shipped reviewers. */
+export type ReviewPrompts = Prompts & { readonly role?: string; readonly task?: string };
 
 export interface PromptOptions {
   readonly self: Pick<NodeCard, 'org' | 'cluster'>;
@@ -100,11 +100,11 @@ export async function renderReviewPrompts(
     return withReviewerDuties(await renderCustomPrompts(general, event, options), general, event, options);
   const context = buildPromptContext(general, event, options, true);
   const render = (template: string) => templates.render(template, context).trim();
-  const role = withInstructions(render(resolveTemplate(name, 'system', options)), own).trim();
   return {
     system: render('generals/_shared/reviewer'),
     user: render('generals/_shared/event'),
-    task: `${role}\n\n${render(resolveTemplate(name, 'user', options))}`,
+    role: withInstructions(render(resolveTemplate(name, 'system', options)), own).trim(),
+    task: render(resolveTemplate(name, 'user', options)),
   };
 }
 

@@ -113,14 +113,16 @@ export function withCallees(briefing: Briefing, callees: readonly Callee[]): Bri
 
 export function formatBriefing(briefing: Briefing, maxChars = MAX_BRIEFING_CHARS): string {
   const { stable, rest } = splitBriefing(briefing, maxChars);
-  return [...stable, rest].filter(Boolean).join('\n\n');
+  return [stable.repository, stable.paths, rest].filter(Boolean).join('\n\n');
 }
 
-/** `stable` has the texts that reviews of other changes get too, the most widely shared first. */
+/** The texts that reviews of other changes get too: all in the repository, or those of the same paths. */
+export type StableTexts = Readonly<Record<NonNullable<BriefingDocument['sharedBy']>, string>>;
+
 export function splitBriefing(
   { documents, hints, language }: Briefing,
   maxChars: number,
-): { readonly stable: readonly string[]; readonly rest: string } {
+): { readonly stable: StableTexts; readonly rest: string } {
   const limit = Math.min(maxChars, MAX_BRIEFING_CHARS);
   const format = (by?: BriefingDocument['sharedBy']) =>
     formatDocuments(documents, limit, ({ sharedBy }) => sharedBy === by);
@@ -131,7 +133,10 @@ export function splitBriefing(
     format(),
     language === undefined ? '' : `Write everything that people will read in this language: ${language}.`,
   ];
-  return { stable: [format('repository'), format('paths')].filter(Boolean), rest: rest.filter(Boolean).join('\n\n') };
+  return {
+    stable: { repository: format('repository'), paths: format('paths') },
+    rest: rest.filter(Boolean).join('\n\n'),
+  };
 }
 
 /** Names whose requests `formatBriefing` shows at the same limit, and describes what it omits. */

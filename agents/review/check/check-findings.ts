@@ -132,7 +132,7 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
   const shown = await fitEvidence({ findings, earlier: known, support, searches }, maxBytes, source);
   if (shown === undefined) return { verdicts: [], ...skip(remarks.length, NOT_SHOWN) };
   const messages = [
-    { role: 'system', text: system },
+    { role: 'system', text: system, isStable: true },
     { role: 'user', text: shown.text },
   ] as const;
   const reply = await model.turn({ messages, form: CHECK_FORM, modelClass: 'large', spender, signal });

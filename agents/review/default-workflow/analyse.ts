@@ -34,6 +34,7 @@ import { narrowScope, withNarrowing } from './narrowing.ts';
 import { type AnalysisPrompt, buildPrompt, listToolSpecs } from './prompt.ts';
 import { markCheckPending } from './publish.ts';
 import { judgeRelevance } from './relevance.ts';
+import { isSoleReader } from './sole-reader.ts';
 import type { AnalysisState } from './state.ts';
 import { findUnchecked, markUnchecked } from './unchecked.ts';
 import { NO_DIFF } from './unread-diff.ts';
@@ -55,7 +56,8 @@ export async function analyse(before: AnalysisState, step: StepContext, model: M
   if (whole === undefined && before.batches !== undefined) return concludeReview(before, whole, DIFF_GONE, step);
   const { skipped, joined } = judged && before.turns === 0 ? await judgeRelevance(judged, before, step) : {};
   if (skipped !== undefined) return { transcript: before, analysis: skipped };
-  const started = joined === undefined ? before : { ...before, joined };
+  const isSole = whole !== undefined && before.turns === 0 && (await isSoleReader(whole, step));
+  const started = { ...before, joined: joined ?? before.joined, ...(isSole && { isSoleReader: true }) };
   const scope = whole && (await narrowScope(whole, started, step));
   const transcript = scope === undefined ? started : withNarrowing(started, scope);
   const agent = {

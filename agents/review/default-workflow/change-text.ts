@@ -9,6 +9,7 @@ import {
   formatBriefing,
   listCaveats,
   loadBriefing,
+  type StableTexts,
   splitBriefing,
   withCallees,
 } from '../../repository/briefing/briefing.ts';
@@ -57,7 +58,7 @@ interface Room {
 
 export interface PresentedChange {
   /** The parts of the briefing that reviews of other changes get too. `text` has the rest. */
-  readonly stable: readonly string[];
+  readonly stable: StableTexts;
   readonly text: string;
   readonly page: DiffPage;
   readonly caveats: readonly string[];

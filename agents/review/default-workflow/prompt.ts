@@ -81,7 +81,7 @@ export async function buildPrompt(
   const earlier = [documents, formatRequest(step), formatEarlier(transcript, step), place, directory]
     .filter(Boolean)
     .join('\n\n');
-  const fixed = arrangeMessages(prompts, { text: small }, earlier);
+  const fixed = arrangeMessages(prompts, { text: small }, earlier, transcript);
   const affordable = remainingBudget(transcript, step) - countPromptTokens(fixed, tools);
   const tokens = Math.min(spareTokens(fixed), affordable) - PAGE_FRAME_TOKENS;
   const stretched = spareTokens(fixed) * (tools.length > 0 ? MAX_STRETCH : 1);
@@ -91,7 +91,7 @@ export async function buildPrompt(
   );
   const change = scope && (await presentChange(scope, transcript, { tokens, mostTokens, canWrite }, step));
   return {
-    messages: arrangeMessages(prompts, change ?? { text: small }, earlier),
+    messages: arrangeMessages(prompts, change ?? { text: small }, earlier, transcript),
     page: change?.page,
     caveats: [
       ...caveats,
@@ -112,24 +112,33 @@ function formatSmallDiff({ files, isCut }: ReviewScope, maxTokens: number, { too
 
 /**
  * Providers cache only the start of a prompt. So what all reviews share comes first, then what the reviewers of this
- * change share. Guidelines are untrusted, and are never part of the system message.
- * @param earlier what only this general gets, such as its earlier answers, which is never part of the shared prefix
+ * change share. Guidelines are untrusted, and are never part of the system message. The task always follows the diff.
+ * @param earlier what only this general gets, such as its earlier answers, which no other reviewer's prefix has
  */
 function arrangeMessages(
-  { system, user, task }: ReviewPrompts,
+  { system, user, role = '', task }: ReviewPrompts,
   { stable, text: change }: Pick<PresentedChange, 'text'> & Partial<PresentedChange>,
   earlier: string,
+  { isSoleReader }: AnalysisState,
 ): readonly Message[] {
   const join = (...texts: readonly string[]) => texts.filter((text) => text !== '').join('\n\n');
-  const first: readonly Message[] = [
+  const { repository = '', paths = '' } = stable ?? {};
+  const begin = (...texts: readonly string[]): readonly Message[] => [
     { role: 'system', text: system, ...(stable && { isStable: true }) },
-    ...(stable ?? []).map((text) => ({ role: 'user', text, isStable: true }) as const),
+    ...texts.filter((text) => text !== '').map((text) => ({ role: 'user', text, isStable: true }) as const),
   ];
-  if (task === undefined) return [...first, { role: 'user', text: join(user, earlier, change) }];
+  if (task === undefined) return [...begin(repository, paths), { role: 'user', text: join(user, earlier, change) }];
+  // Later reviews read the role from the cache. A specialist that joins after all still reads the guidelines before it.
+  if (isSoleReader)
+    return [
+      ...begin(repository, role, paths),
+      { role: 'user', text: join(user, change) },
+      { role: 'user', text: join(task, earlier), isShared: true },
+    ];
   return [
-    ...first,
+    ...begin(repository, paths),
     { role: 'user', text: join(user, change), isShared: true },
-    { role: 'user', text: join(task, earlier) },
+    { role: 'user', text: join(role, task, earlier) },
   ];
 }
 

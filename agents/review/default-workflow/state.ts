@@ -40,6 +40,8 @@ const StateSchema = TranscriptSchema.extend({
   batches: BatchesSchema.optional(),
   /** Why this specialist reads the change. */
   joined: z.string().optional(),
+  /** No other reviewer is expected to read the diff. Decided once, so that all turns have the same prompt. */
+  isSoleReader: z.boolean().optional(),
   /** The specialists that the answered batches requested. */
   requested: z.array(SpecialistRequestSchema).optional(),
   /** For a pull request: what is reviewed, and the earlier remarks. */

@@ -4,7 +4,7 @@ import { asList, asObject, type JsonObject } from '#lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '#roles/ports/models/model.ts';
 import type { ModelCall } from '#roles/ports/models/model-provider.ts';
 import { parseTokenUsage } from '#roles/ports/models/token-usage.ts';
-import { BREAKPOINT, buildCacheOptions, type CachePlan, isBreakpoint, planCache } from './caching/cache-plan.ts';
+import { BREAKPOINT, buildCacheOptions, listBreakpoints, planCache } from './caching/cache-plan.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { findResponsesRefusal } from './errors/policy-refusals.ts';
 import { ensureObjectArguments, normalizeToolCalls, readOutput } from './model-output.ts';
@@ -49,9 +49,10 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
   const call = without.has('form') ? withSchemaInPrompt(original) : original;
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice, form } = call;
   const cache = planCache(call, terms);
+  const breakpoints = listBreakpoints(messages, cache);
   return {
     model,
-    input: messages.flatMap((message) => toItems(message, cache, without)),
+    input: messages.flatMap((message) => toItems(message, breakpoints.includes(message), without)),
     ...buildCacheOptions(call, cache),
     store: false,
     // Returns the reasoning in encrypted form, so that it can be sent back:
@@ -69,11 +70,11 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
   } satisfies ResponseCreateParamsBase;
 }
 
-function toItems(message: Message, cache: CachePlan, without: RequestTerms['without']): ResponseInputItem[] {
+function toItems(message: Message, isBreakpoint: boolean, without: RequestTerms['without']): ResponseInputItem[] {
   if (message.role === 'tool') {
     return [{ type: 'function_call_output', call_id: message.callId, output: message.text }];
   }
-  if (isBreakpoint(message, cache)) {
+  if (isBreakpoint) {
     return [{ role: message.role, content: [{ type: 'input_text', text: message.text, ...BREAKPOINT }] }];
   }
   if (message.role !== 'assistant') return [{ role: message.role, content: message.text }];

@@ -21,7 +21,7 @@ export type Message =
       readonly text: string;
       /** Tasks about other events are the same up to the end of this message, so a provider should always cache them. */
       readonly isStable?: true;
-      /** Other conversations are the same up to the end of this message, so a provider should cache them. */
+      /** Other conversations or later turns are the same up to the end of this message, so caching it may pay off. */
       readonly isShared?: true;
       /** Asks to correct an unusable answer. */
       readonly isRepair?: true;

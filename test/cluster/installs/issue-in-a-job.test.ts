@@ -12,7 +12,7 @@ import { LANGUAGE_IMAGES, nodeImage } from '../../../scripts/build/images/langua
 import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
 import { installHelm } from '../../../scripts/build/packages/programs.ts';
 import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
-import { hasBeenTold } from '../../e2e/scripted-generals.ts';
+import { hasBeenTold, matchReview } from '../../e2e/scripted-generals.ts';
 import { startRegistry } from '../../host/package-sources.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
@@ -167,7 +167,7 @@ describe('cluster / installs / an issue in a Job', () => {
 
   test('a finding is proved in the image of the default branch, whatever the pull request asks for', async () => {
     const review = { summary: 'Simplifies shares.', findings: [FINDING], recommendations: [], confidence: 0.9 };
-    office.script({ userMessage: /^You are code-review-general/, predicate: hasBeenTold(/Simplify shares/) }, review);
+    office.script({ predicate: hasBeenTold(matchReview('pr_', 'code-review-general', 'Simplify shares')) }, review);
     const test = { path: 'test/odd.test.js', name: 'share', code: toTest('share', 'assert.equal(share(9), 4);') };
     office.script(
       { systemMessage: 'You check one finding of a code review by writing one test.' },

@@ -1,7 +1,7 @@
 import { after } from 'node:test';
 import type { FixtureMatch, LLMock } from '@copilotkit/aimock';
 import { changeFor } from '../../e2e/issue-story.ts';
-import { hasBeenTold, scriptedGenerals } from '../../e2e/scripted-generals.ts';
+import { hasBeenTold, matchReview, scriptedGenerals } from '../../e2e/scripted-generals.ts';
 
 export const PATH = 'src/discount.js';
 export const CODE = `import { total } from './total.js';
@@ -50,11 +50,7 @@ export class ScriptedModel {
   private constructor(server: LLMock) {
     this.#server = server;
     this.#script({ userMessage: /^Event of kind pr_created/ }, REVIEW);
-    this.#script(
-      { userMessage: /^Event of kind pr_created.*\nYou are code-review-general/s },
-      { ...REVIEW, findings: [FINDING] },
-      'review',
-    );
+    this.#script({ userMessage: matchReview('pr_created') }, { ...REVIEW, findings: [FINDING] }, 'review');
     const change = { tests: [], remove: [], notes: '', confidence: 0.9 };
     const files = Object.entries({ ...changeFor('discount'), [PATH]: CODE.replace('0.9', '0.8') });
     const [source, test] = files.map(([path, code]) => ({ path, code, edits: [] }));
@@ -104,7 +100,7 @@ export class ScriptedModel {
 
   /** Makes the reviewer find these in the pull requests that are opened from now on. */
   find(...findings: readonly object[]): void {
-    this.#script({ userMessage: /^Event of kind pr_created.*\nYou are code-review-general/s }, { ...REVIEW, findings });
+    this.#script({ userMessage: matchReview('pr_created') }, { ...REVIEW, findings });
   }
 
   /** Makes the reviewers answer a person's question. */
@@ -134,7 +130,7 @@ export class ScriptedModel {
   /** Makes the reviewer find that the next commit settles its remark, if it is shown this text. */
   settle(remarkId: string, shown = /./): void {
     this.#script(
-      { userMessage: /^Event of kind pr_updated.*\nYou are code-review-general/s, predicate: hasBeenTold(shown) },
+      { userMessage: matchReview('pr_updated'), predicate: hasBeenTold(shown) },
       { ...REVIEW, settled: [remarkId] },
     );
   }

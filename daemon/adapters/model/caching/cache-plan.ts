@@ -22,10 +22,15 @@ export function planCache({ tools = [], toolChoice, isSingleUse }: ModelCall, { 
   return { instructions, shared, conversation: shared && tools.length > 0 && toolChoice !== 'none' };
 }
 
-/** Whether the message ends a prefix that is to be cached for other conversations. */
-export function isBreakpoint(message: Message, { instructions, shared }: CachePlan): boolean {
-  if (message.role !== 'system' && message.role !== 'user') return false;
-  return message.isStable === true ? instructions : shared && 'isShared' in message && message.isShared === true;
+/**
+ * Returns the messages that end a prefix that is to be cached for other conversations. The end of a cached conversation
+ * is not among them: a provider writes only four prefixes, so a second mark there would displace the first prefix.
+ */
+export function listBreakpoints(messages: readonly Message[], plan: CachePlan): readonly Message[] {
+  return messages.slice(0, plan.conversation ? -1 : undefined).filter((message) => {
+    if (message.role !== 'system' && message.role !== 'user') return false;
+    return message.isStable ? plan.instructions : plan.shared && 'isShared' in message && message.isShared;
+  });
 }
 
 /**
@@ -45,8 +50,9 @@ export const MAX_CACHE_MARKS = 4;
 export function listMarkedMessages(messages: readonly Message[], plan: CachePlan): readonly Message[] {
   const system = plan.instructions && messages.findLast(({ role }) => role === 'system');
   const last = plan.conversation && messages.at(-1);
+  const breakpoints = listBreakpoints(messages, plan);
   return messages
-    .filter((each) => each === system || each === last || isBreakpoint(each, plan))
+    .filter((each) => each === system || each === last || breakpoints.includes(each))
     .slice(-MAX_CACHE_MARKS);
 }
 

@@ -7,7 +7,7 @@ import {
   CACHE_MARK,
   type CachePlan,
   GPT_WITH_PAID_WRITES,
-  isBreakpoint,
+  listBreakpoints,
   listMarkedMessages,
 } from './cache-plan.ts';
 
@@ -25,7 +25,7 @@ export function toMarkedMessages(call: ModelCall, plan: CachePlan, terms: Reques
   const { without } = terms;
   const [marked, mark] = needsCacheMarks(call, terms)
     ? [listMarkedMessages(messages, plan), CACHE_MARK]
-    : [messages.filter((each) => GPT_WITH_PAID_WRITES.test(model) && isBreakpoint(each, plan)), BREAKPOINT];
+    : [GPT_WITH_PAID_WRITES.test(model) ? listBreakpoints(messages, plan) : [], BREAKPOINT];
   return messages.map((message) => {
     const param = toMessageParam(message, without.has('reasoning'));
     // Claude rejects a mark on an empty text.

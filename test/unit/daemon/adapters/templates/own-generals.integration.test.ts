@@ -278,7 +278,7 @@ test('generals / own / a reviewer with templates or a module of the org keeps it
   assert.match(architecture.system, /^BEFORE\nYou are architecture-general/);
   assert.match(security.user, /^Event of kind pr_created.*Your task/s);
   assert.deepEqual([security.task, architecture.task], [undefined, undefined]);
-  assert.match((await render('quality-assurance-general')).task ?? '', /^You are quality-assurance-general/);
+  assert.match((await render('quality-assurance-general')).role ?? '', /^You are quality-assurance-general/);
 });
 
 test('generals / own / a general that the org changed reads every change, unless its own manifest names a field', async (t) => {
@@ -333,8 +333,8 @@ test('generals / Markdown / a reviewer and an extended specialist share the pref
     ['code-review-general', 'billing', 'security-general'].map(render),
   );
   for (const each of [billing, security]) assert.deepEqual([each?.system, each?.user], [first?.system, first?.user]);
-  assert.match(billing?.task ?? '', /as a float/);
-  assert.match(security?.task ?? '', /as an attacker would.*Keys are in Vault/s);
+  assert.match(billing?.role ?? '', /as a float/);
+  assert.match(security?.role ?? '', /as an attacker would.*Keys are in Vault/s);
   assert.deepEqual(loaded.manifests.get('security-general'), (await loadGenerals()).manifests.get('security-general'));
 });
 

@@ -21,7 +21,7 @@ async function render(name: string, more: Partial<PromptOptions> = {}, loaded = 
   const manifest = loaded.manifests.get(name);
   const options = { ...loaded, manifest, self: cardOf('node'), tools: manifest?.tools, redact: maskSecrets };
   const prompts = await renderReviewPrompts(general, pullRequestEvent(), { ...options, hasDiff: true, ...more });
-  return { ...prompts, text: [prompts.system, prompts.user, prompts.task].join('\n') };
+  return { ...prompts, text: [prompts.system, prompts.user, prompts.role, prompts.task].join('\n') };
 }
 
 function loadOwn(t: TestContext, files: Readonly<Record<string, string>>) {

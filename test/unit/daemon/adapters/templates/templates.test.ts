@@ -183,9 +183,9 @@ function renderReview(name: string, event = pullRequestEvent()) {
 
 for (const { name } of GENERALS.filter(({ traits }) => traits.includes('reviews-commits'))) {
   test(`templates / review / ${name} is asked for nothing that a pull request does not show`, async () => {
-    const { system, task = '' } = await renderReview(name);
+    const { system, role, task } = await renderReview(name);
     assert.match(system, /"summary": one sentence.*"recommendations": an empty list/s);
-    assert.doesNotMatch(task, /recommend|info:/i);
+    assert.doesNotMatch(`${role}\n${task}`, /recommend|info:/i);
   });
 }
 
