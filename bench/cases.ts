@@ -17,6 +17,7 @@ import { reportOf } from './ingest/report.ts';
 import { runLatency } from './latency/latency.ts';
 import { runLogs } from './logs/logs.ts';
 import type { BenchOptions } from './options.ts';
+import { runPolling } from './polling.ts';
 import { runRetrieval } from './retrieval/retrieval.ts';
 import { runReviews } from './reviews/reviews.ts';
 import { runRuns } from './runs/runs.ts';
@@ -64,6 +65,10 @@ export const CASES = {
   fortnight: {
     about: 'two generated weeks of a project through a plain `mindmesh init`: model calls, tokens, posts and edits',
     run: (options) => runFortnight(options),
+  },
+  polling: {
+    about: 'from an issue to its merge without webhooks: the wait at each stage, with 1 and with 500 repositories',
+    run: (options) => runPolling(options),
   },
   runs: {
     about: 'coding agents in Jobs of a cluster, all at one time: from the event to the Job, and to what is kept of it',

@@ -9,6 +9,7 @@ import type { FootprintReport } from '../footprint.ts';
 import type { Level } from '../ingest/ingest.ts';
 import type { IngestSummary } from '../ingest/report.ts';
 import type { LogsReport } from '../logs/logs.ts';
+import type { PollingReport, PollingStage } from '../polling.ts';
 import type { RetrievalReport } from '../retrieval/retrieval.ts';
 import type { SlackReport } from '../slack.ts';
 import type { SoakSample, Verdict } from '../soak/levelled.ts';
@@ -167,6 +168,26 @@ export function logsSection({ lines, logs, heapMib }: LogsReport): string {
   return `processor time of one call of \`kube_logs\` that reads ${number(lines)} lines over HTTP, without TLS, from another process. \`grep -iE\` searches the same file, and masks nothing. After garbage collection, a call holds at most ${number(heapMib.tenth)} MiB of heap in the first tenth of the JSON log, and ${number(heapMib.all)} MiB in all of it.
 
 ${table(['log', 'MiB', 'with a pattern, s', '÷ grep', 'grouped by shape, s'], rows)}`;
+}
+
+const POLLING_STAGES: Readonly<Record<PollingStage, string>> = {
+  answered: 'a person’s answer to the label `ready-for-dev`',
+  approved: '`/mindmesh ok` to the recorded approval',
+  reviewStart: 'mindmesh’s own pull request to the first model call of its review',
+  reviewed: 'a person’s review to the developer’s reply, after its build and push',
+  checked: 'CI’s result to the end of the draft',
+  merged: 'a person’s approval to the merge',
+};
+
+export function pollingSection({ setups }: PollingReport): string {
+  const names = setups.map(({ as, repositories }) => `${as === 'app' ? 'App' : as}, ${number(repositories)} polled, s`);
+  const rows = Object.entries(POLLING_STAGES).map(([stage, name]) => [
+    name,
+    ...setups.map(({ waitsMs }) => (Number(waitsMs[stage as PollingStage]) / 1_000).toFixed(1)),
+  ]);
+  return `one issue goes to its merge without webhooks, with the default interval and the default limits on requests. One process polls and another writes. People and CI act 21 to 45 seconds after the previous step. Each time is one sample, and includes mindmesh's work. A stand-in for GitHub runs on the same machine, and the model answers at once, so the real services add their own time.
+
+${table(['from', ...names], rows)}`;
 }
 
 export function slackSection({ incidents, question, followUp, revert }: SlackReport): string {

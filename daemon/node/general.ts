@@ -29,6 +29,7 @@ import type { ApprovalPolicy } from './forges/approvers.ts';
 import { composeCodeSources } from './forges/code-sources.ts';
 import { type ComposedEffects, composeEffects } from './forges/effects.ts';
 import { composeRepositoryAccess } from './forges/repository-access.ts';
+import { createSpareQuotaCheck } from './forges/spare-quota.ts';
 import { formatModelNames, listConfiguredProviders } from './models/model-plan.ts';
 import type { ComposedNodeTools } from './node-tools.ts';
 
@@ -135,7 +136,7 @@ export async function composeGeneral(
       dispatcher,
       redact,
       meter: metrics,
-      hasSpareQuota: (repository) => platform.of(repository).client?.hasSpareQuota?.(repository) ?? true,
+      hasSpareQuota: createSpareQuotaCheck(platform),
       mayAccept: () => canAccept(pressure.now),
       isReady: () => core.isReady(),
     },

@@ -53,6 +53,8 @@ export interface StoryOptions {
   readonly login?: string;
   /** Who makes the change. Default: a person. */
   readonly builder?: 'person' | 'developer' | 'agent';
+  /** How long a reaction may take. Default: a minute. */
+  readonly waitMs?: number;
 }
 
 export interface StoryParts {
@@ -82,16 +84,18 @@ export class IssueStory {
   readonly #login: string;
   readonly #isBuiltByMesh: boolean;
   readonly #isBuiltByAgent: boolean;
+  readonly #waitMs: number;
   readonly #parts: StoryParts;
   #issue = 0;
   #pull = 0;
   #sha = '';
 
-  constructor({ name, login = APP.login, builder = 'person' }: StoryOptions, parts: StoryParts) {
+  constructor({ name, login = APP.login, builder = 'person', waitMs = WAIT_MS }: StoryOptions, parts: StoryParts) {
     this.#name = name;
     this.#login = login;
     this.#isBuiltByMesh = builder !== 'person';
     this.#isBuiltByAgent = builder === 'agent';
+    this.#waitMs = waitMs;
     this.#parts = parts;
   }
 
@@ -159,7 +163,7 @@ export class IssueStory {
   /** Resolves when the mesh's reaction is visible. */
   async follows(state: State): Promise<void> {
     try {
-      await waitFor(`what follows when it was ${state}`, () => this.#hasFollowed(state), WAIT_MS);
+      await waitFor(`what follows when it was ${state}`, () => this.#hasFollowed(state), this.#waitMs);
     } catch (cause) {
       throw new Error(`after "${state}" the story stopped at ${await this.#describe()}`, { cause });
     }

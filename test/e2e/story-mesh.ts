@@ -30,6 +30,8 @@ export interface StoryMeshOptions {
   /** Merged into the configuration of every node. */
   readonly overrides?: Readonly<Record<string, unknown>>;
   readonly withoutCredentials?: boolean;
+  /** Polls with default settings instead of receiving webhooks, and polls this many quiet repositories too. */
+  readonly polling?: { readonly quiet: number };
 }
 
 /**
@@ -65,12 +67,15 @@ export class StoryMesh {
     overrides,
     isRepairing,
     withoutCredentials,
+    polling,
   }: StoryMeshOptions): Promise<StoryMesh> {
     const login: string = as === 'app' ? APP.login : 'mesh-bot';
     let started: StoryMesh | undefined;
     const model = await scriptedGenerals(names);
+    const quiet = Array.from({ length: polling?.quiet ?? 0 }, (_, index) => ({ name: `acme/quiet-${index}` }));
+    const repositories = [{ name: 'acme/shop', files: FILES }, ...quiet];
     const lab = await startGitHubLab({
-      repositories: [{ name: 'acme/shop', files: FILES }],
+      repositories,
       observe: (request) => request.login === login && started?.onRequest(request.method, request.path),
     });
     const own = as === 'app' ? { app: { id: lab.app.id, privateKey: { env: 'OWN' } } } : { token: { env: 'OWN' } };
@@ -87,7 +92,8 @@ export class StoryMesh {
       overrides: {
         effects: { comments: 'on', reviews: 'on', labels: 'on', checks: 'on', pullRequests: 'on', merges: 'on' },
         approvals: { autoMerge: ['acme/*'] },
-        github: { baseUrl: lab.url, throttle: false, ...own },
+        github: { baseUrl: lab.url, throttle: polling !== undefined, ...own },
+        ...(polling && { ingest: { poll: { repositories: repositories.map(({ name }) => name) } } }),
         ...(agents !== undefined && {
           jobs: { host: 'node', agent: 'story-agent' },
           runs: [{ repository: 'acme/*', from: ['issues', 'merges'], githubUser: 'octocat' }],
@@ -104,7 +110,7 @@ export class StoryMesh {
     started = new StoryMesh({ lab, mesh, model, login }, end);
     mesh.startAll();
     await mesh.waitUntilReady();
-    lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+    if (!polling) lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
     return started;
   }
 

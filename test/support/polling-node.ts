@@ -15,18 +15,20 @@ import { prepareDelivery } from '../../roles/aggregator/prepare-delivery.ts';
 import { shortTypeOf } from '../../roles/policy/forges/forges.ts';
 import type { DeliveryRequest } from '../../roles/ports/ingest.ts';
 import { MemoryJournal } from '../fakes/journal.ts';
-import { countingMeter, manualRuntime } from '../fakes/manual-runtime.ts';
+import { countingMeter, type ManualRuntime, manualRuntime } from '../fakes/manual-runtime.ts';
 import { keeperOf, MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { OPTIONS } from './deliveries.ts';
 
 export const INTERVAL_MS = pollSchema.parse({}).interval;
 
-export interface PollingNodeOptions extends Pick<PollerParts, 'openFeed'> {
+export interface PollingNodeOptions extends Pick<PollerParts, 'openFeed' | 'hasSpareQuota'> {
   readonly repositories: readonly string[];
   /** Of an earlier node, for a restart; of another one, for logs that are in sync. */
   readonly journal?: MemoryJournal;
   readonly cursors?: Map<string, string>;
   readonly completer?: Completer;
+  readonly runtime?: ManualRuntime;
+  readonly intervalMs?: number;
 }
 
 export type PollingNode = Awaited<ReturnType<typeof startPollingNode>>;
@@ -34,12 +36,12 @@ export type PollingNode = Awaited<ReturnType<typeof startPollingNode>>;
 /** Starts an aggregator with a poller, on a manual clock that is years behind the forge's. */
 export async function startPollingNode(options: PollingNodeOptions) {
   const { repositories, journal = new MemoryJournal(), cursors = new Map<string, string>() } = options;
-  const runtime = manualRuntime();
+  const { runtime = manualRuntime(), intervalMs = INTERVAL_MS } = options;
   const parts = { ...options, journal, tables: journal.tables, runtime, meter: countingMeter() };
   const matcher = new ActMatcher({ ...parts, isPolled: () => true });
   const aggregator = new Aggregator({}, { ...parts, matcher, blobs: keeperOf(new MemoryBlobs()) });
   const poller = new Poller(
-    { org: OPTIONS.org, repositories, intervalMs: INTERVAL_MS, horizonMs: 7 * DAY_MS },
+    { org: OPTIONS.org, repositories, intervalMs, horizonMs: 7 * DAY_MS },
     {
       ...parts,
       ingest: aggregator,
@@ -49,12 +51,15 @@ export async function startPollingNode(options: PollingNodeOptions) {
       findEarlierPolling: async () => undefined,
     },
   );
+  journal.onCommit((entries) => {
+    for (const entry of entries) poller.onCommit(entry);
+  });
   poller.start();
   await poller.drained();
   const records = () => journal.records.filter((record) => record.type === 'event');
   const events = () => records().map(({ event }) => event);
   const tryRound = async () => {
-    await runtime.advance(INTERVAL_MS);
+    await runtime.advance(intervalMs);
     await poller.drained();
     return poller.problems();
   };

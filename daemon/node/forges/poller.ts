@@ -13,6 +13,7 @@ import { announceCard } from '../announce-card.ts';
 import type { Config } from '../config/config.ts';
 import { writeFileAtomic } from '../config/write-file.ts';
 import type { Core } from '../core.ts';
+import { createSpareQuotaCheck } from './spare-quota.ts';
 
 /** Builds the poller, also for an empty list, which may grow while the node runs. */
 export function composePoller(config: Config, core: Core, ingest: Ingest): Poller {
@@ -20,7 +21,7 @@ export function composePoller(config: Config, core: Core, ingest: Ingest): Polle
   const { card, replica, store, runtime, metrics, platform, isReady, logSync } = core;
   const openFeed = createFeedOpener(platform);
   const cursors = openCursorStore(config);
-  return new Poller(
+  const poller = new Poller(
     { org: card.org, repositories, intervalMs: interval, horizonMs: config.node.retention },
     {
       openFeed,
@@ -31,12 +32,17 @@ export function composePoller(config: Config, core: Core, ingest: Ingest): Polle
       runtime,
       meter: metrics,
       isReady,
+      hasSpareQuota: createSpareQuotaCheck(platform),
       retainCursors: cursors.retain,
       epoch: () => replica.epoch,
       findEarlierPolling: async (repository, boot) =>
         logSync.isCaughtUp() ? findEarlierPolling(repository, boot, { self: card, tables: store.tables }) : undefined,
     },
   );
+  replica.onCommit((entries) => {
+    for (const entry of entries) poller.onCommit(entry);
+  });
+  return poller;
 }
 
 /** Announces the list first, so that all aggregators match their webhooks with polled events (I5). */

@@ -7,11 +7,15 @@ import { resolveKnownName } from '../../replica/tables/repository-names.ts';
 import { type Cursor, parseCursor, type ThreadCursor } from './cursor.ts';
 import type { EarlierPolling } from './earlier-polling.ts';
 import { createReporter, type Reporter, type ReporterParts, selectNewActs } from './reporter.ts';
-import { isUpToDate, OVERLAP_MS, pollThread } from './thread-poll.ts';
+import { isSettling, isUpToDate, OVERLAP_MS, pollThread } from './thread-poll.ts';
 
 /** For this long after a pull request or one of its checks has changed, its checks are read in every round. */
 const ACTIVE_MS = HOUR_MS;
 const MAX_ACTIVE_PULLS = 20;
+/** An early poll reads the checks of only the most recently active pull requests. */
+const MAX_EARLY_PULLS = 2;
+/** The usual number of requests for each kind of read. The list is one on GitHub, but then a merge queue is read too. */
+const REQUESTS = { list: 2, thread: 8, checks: 2 } as const;
 const MAX_REMEMBERED_ISSUES = 2_000;
 /** One failing thread must not block the others. After this many failures, the forge itself counts as down. */
 const MAX_OUTAGES = 3;
@@ -22,6 +26,13 @@ export interface RepositoryPollOptions {
   readonly repository: string;
   /** Older acts are skipped: their events may have expired, so a duplicate would not be recognised. */
   readonly horizonMs: number;
+}
+
+export interface PollScope {
+  /** A pull request whose checks are read in addition to the active ones. */
+  readonly idlePull?: number;
+  /** The poll is not part of a round, and reads only what is likely to be new. */
+  readonly isEarly?: boolean;
 }
 
 export interface RepositoryPollParts extends ReporterParts {
@@ -46,6 +57,9 @@ export class RepositoryPoll {
   #now = 0;
   /** Kept until checks are read again. */
   #checkFailures: readonly unknown[] = [];
+  #requests = 0;
+  /** In monotonic milliseconds. */
+  #restsUntil = 0;
 
   constructor(options: RepositoryPollOptions, parts: RepositoryPollParts) {
     this.#options = options;
@@ -66,6 +80,16 @@ export class RepositoryPoll {
     return this.#now > 0 && (this.#cursor?.skippedAt ?? 0) > this.#now - GAP_REPORT_MS;
   }
 
+  /** Returns an estimate of the requests that all polls so far have sent. */
+  countRequests(): number {
+    return this.#requests;
+  }
+
+  /** Whether the forge has asked for a pause that has not ended. */
+  isResting(): boolean {
+    return this.#parts.runtime.monotonic() < this.#restsUntil;
+  }
+
   /** Loads the cursor, or starts at the forge's current time. */
   async open(): Promise<Cursor> {
     this.#cursor ??= (await this.#load()) ?? (await this.#begin());
@@ -75,13 +99,14 @@ export class RepositoryPoll {
 
   /**
    * Reports new acts. Yields after each thread, so that other repositories can be polled in between.
-   * @param idlePull a pull request whose checks are read in addition to the active ones
    * @returns the failures of individual threads and checks, which are retried in the next round
    */
-  async *run(idlePull?: number): AsyncGenerator<void, readonly unknown[]> {
+  async *run({ idlePull, isEarly }: PollScope): AsyncGenerator<void, readonly unknown[]> {
     const cursor = await this.open();
     await this.#rewind(cursor);
-    const { items, now, cut } = await this.#parts.feed.listUpdated(cursor.since, this.#parts.signal);
+    this.#requests += REQUESTS.list;
+    const { items, now, cut, pauseMs = 0 } = await this.#parts.feed.listUpdated(cursor.since, this.#parts.signal);
+    this.#restsUntil = this.#parts.runtime.monotonic() + pauseMs;
     this.#now = now;
     const since = Math.max(cursor.since, now - this.#options.horizonMs);
     const updates = items.filter(({ updatedAt }) => updatedAt >= since).sort((a, b) => a.updatedAt - b.updatedAt);
@@ -89,10 +114,11 @@ export class RepositoryPoll {
       this.#log.warn({}, 'skipping updates that are too old or exceed the limit; they create no events');
       cursor.skippedAt = now;
     }
-    const failures = yield* this.#tryEach(updates, (update) => this.#pollThread(update, cursor, since));
+    const unread = updates.filter((update) => !(isEarly && isSettling(cursor.threads[update.number], update, now)));
+    const failures = yield* this.#tryEach(unread, (update) => this.#pollThread(update, cursor, since));
     if (updates.every((update) => isUpToDate(cursor.threads[update.number], update))) advance(cursor, items, now);
     const idle = this.#listOpenPulls().filter(({ state }) => state.number === idlePull);
-    const checked = new Set([...this.#listActivePulls(), ...idle]);
+    const checked = new Set([...this.#listActivePulls(isEarly ? MAX_EARLY_PULLS : MAX_ACTIVE_PULLS), ...idle]);
     if (checked.size > 0 || this.#listOpenPulls().length === 0)
       this.#checkFailures = yield* this.#tryEach(checked, (pull) => this.#pollChecks(pull, cursor));
     const queueFailures = yield* this.#tryEach([cursor], (each) => this.#pollQueue(each));
@@ -153,6 +179,7 @@ export class RepositoryPoll {
   async #pollThread(update: ThreadUpdate, { threads }: Cursor, since: number): Promise<void> {
     const known = threads[update.number];
     if (isUpToDate(known, update)) return;
+    this.#requests += REQUESTS.thread;
     const context = { ...this.#parts, report: this.#report, log: this.#log, since, now: this.#now };
     const next = await pollThread(update, known, context);
     if (next !== undefined) threads[update.number] = next;
@@ -160,6 +187,7 @@ export class RepositoryPoll {
 
   async #pollChecks(thread: ThreadCursor, { startedAt }: Cursor): Promise<void> {
     if (thread.state.pull === undefined) return;
+    this.#requests += REQUESTS.checks;
     const lists = await Promise.allSettled(this.#parts.feed.listChecks(thread.state.pull, this.#parts.signal));
     const acts = lists.flatMap((list) => (list.status === 'fulfilled' ? list.value : []));
     const since = Math.max(startedAt, this.#now - this.#options.horizonMs);
@@ -190,10 +218,10 @@ export class RepositoryPoll {
     return listByActivity(this.#cursor?.threads ?? {}).filter(({ state }) => state.isOpen && state.pull !== undefined);
   }
 
-  #listActivePulls(): ThreadCursor[] {
+  #listActivePulls(limit = MAX_ACTIVE_PULLS): ThreadCursor[] {
     return this.#listOpenPulls()
       .filter(({ activeAt }) => activeAt > this.#now - ACTIVE_MS)
-      .slice(0, MAX_ACTIVE_PULLS);
+      .slice(0, limit);
   }
 }
 

@@ -8,6 +8,8 @@ import { type Reporter, selectNewActs } from './reporter.ts';
 export const OVERLAP_MS = 10 * 60_000;
 /** Times are whole seconds, and an act is written in several steps: a thread is read again until this has passed. */
 export const SETTLE_MS = 10_000;
+/** A read this long after an update has nearly always seen all of it. */
+const FIRST_READ_MS = 2_000;
 /** A pull request may lag behind the list of updates. After this time, the two routes just report different times. */
 const MAX_LAG_MS = 60_000;
 
@@ -28,7 +30,16 @@ interface ThreadRead extends ThreadPollContext {
 
 /** Whether everything up to this update has been reported. */
 export function isUpToDate(known: ThreadCursor | undefined, { updatedAt }: ThreadUpdate): boolean {
-  return known !== undefined && known.pushSeenAt === undefined && known.readAt >= updatedAt + SETTLE_MS;
+  return wasReadSince(known, updatedAt + SETTLE_MS);
+}
+
+/** Whether the update was read, and it is too early for the read that confirms it. */
+export function isSettling(known: ThreadCursor | undefined, { updatedAt }: ThreadUpdate, now: number): boolean {
+  return wasReadSince(known, updatedAt + FIRST_READ_MS) && now < updatedAt + SETTLE_MS;
+}
+
+function wasReadSince(known: ThreadCursor | undefined, time: number): boolean {
+  return known !== undefined && known.pushSeenAt === undefined && known.readAt >= time;
 }
 
 /** Reports what has happened in a thread, and returns its new cursor; undefined if it must be read again first. */

@@ -40,6 +40,8 @@ export interface FeedRepository {
 export interface DatedListing<T> extends Listing<T> {
   /** When the first page was read. */
   readonly now: number;
+  /** How long the forge asks clients to wait before they read this list again. */
+  readonly pauseMs?: number;
 }
 
 export interface ThreadUpdate {

@@ -13,6 +13,7 @@ import { MAX_RESPONSE_BYTES } from '../../../daemon/adapters/model/watched-reque
 import { MAX_POLLED_REPOSITORIES } from '../../../daemon/node/config/sections/poll.ts';
 import { MAX_BODY_BYTES } from '../../../daemon/web/http/gateway/model-gateway.ts';
 import { ALLOWANCE } from '../../../protocols/work/allowance.ts';
+import { EARLY_REQUESTS_PER_MINUTE } from '../../../roles/aggregator/poll/early-polls.ts';
 import { DEFAULT_CONTEXT_TOKENS } from '../../../roles/models/context-windows.ts';
 import { MAX_RATE_WAIT_MS } from '../../../roles/models/paid-calls.ts';
 import { ANSWER_LIMITS, MAX_ANSWER_BYTES } from '../../../roles/policy/fit-answer.ts';
@@ -54,6 +55,11 @@ export const FORGE_LIMITS: Limits = {
     ['Open pull requests of a repository at the start', count(POLL_LIMITS.openPulls), 'Only the latest are tracked.'],
     ['Updated issues and pull requests in one round', count(POLL_LIMITS.updates), 'The rest create no events.'],
     ['Comments of an issue or pull request on GitHub', count(POLL_LIMITS.entries), 'The rest are not read.'],
+    [
+      'Requests of the early polls of a node',
+      `about ${count(EARLY_REQUESTS_PER_MINUTE)} a minute, on average`,
+      'Repositories with older writes wait for the next round.',
+    ],
   ],
   'Model requests': [
     [

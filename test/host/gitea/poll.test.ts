@@ -8,6 +8,7 @@ import { GiteaCompleter } from '../../../roles/aggregator/gitea/completer.ts';
 import { prepareDelivery } from '../../../roles/aggregator/prepare-delivery.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import { manualRuntime } from '../../fakes/manual-runtime.ts';
+import { effectRecord } from '../../fakes/records.ts';
 import { OPTIONS, SECRET } from '../../support/deliveries.ts';
 import { type GiteaAccount, type GiteaServer, startGitea } from '../../support/gitea/server.ts';
 import {
@@ -184,6 +185,18 @@ test('host / Gitea poll / a stranger’s push to a collaborator’s fork is a st
   assert.deepEqual(early.lines(), ['pull_request.opened by bob', 'pull_request.synchronize by eve']);
   assert.deepEqual(early.events().map(getTrustLevel), ['collaborator', 'stranger']);
   assert.deepEqual(late.events().map(getTrustLevel), ['stranger']);
+});
+
+test('host / Gitea poll / an own pull request is an event a second after its effect, without a round', async () => {
+  const api = await createRepository('early');
+  const node = await start('early');
+  await mesh.request(`POST ${api}/contents/a.js`, { content: btoa('a\n'), new_branch: 'topic' });
+  await mesh.request(`POST ${api}/pulls`, { head: 'topic', base: 'main', title: 'A' });
+  const target = { repository: '127.0.0.1/alice/early', head: 'topic', base: 'main' };
+  await node.journal.append(effectRecord(1, { at: node.runtime.wall(), kind: 'pull-request', target }));
+  await node.runtime.advance(1_000);
+  await node.poller.drained();
+  assert.deepEqual(node.lines(), ['pull_request.opened by mesh']);
 });
 
 test('host / Gitea poll / a repository that the token cannot see is a problem until it can', async () => {

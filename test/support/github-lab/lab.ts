@@ -38,10 +38,10 @@ import { Timelines } from './timelines.ts';
 
 export interface GitHubLabOptions {
   /**
-   * Each `owner/name`, with the files of its first commit on `main`. Git hides private ones from accounts without
-   * access.
+   * Each `owner/name`, with the files of its first commit on `main`. Without files it has no git data, which is
+   * much faster to set up. Git hides private ones from accounts without access.
    */
-  readonly repositories: readonly { readonly name: string; readonly files: Files; readonly isPrivate?: boolean }[];
+  readonly repositories: readonly { readonly name: string; readonly files?: Files; readonly isPrivate?: boolean }[];
   /** Receives all events, signed; `hook()` adds more later. */
   readonly webhook?: LabHook;
   /** Host name to listen on. Default: 127.0.0.1. */
@@ -105,7 +105,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     repositories.map(({ name, isPrivate }) => [name.toLowerCase(), new BareRepository(root, name, isPrivate)]),
   );
   for (const { name, files } of repositories)
-    await bare.get(name.toLowerCase())?.create(files, personOf(ACCOUNTS.alice));
+    if (files) await bare.get(name.toLowerCase())?.create(files, personOf(ACCOUNTS.alice));
 
   const server = createServer((request, response) => void serve(request, response));
   await new Promise<void>((resolve) => server.listen(0, host, resolve));

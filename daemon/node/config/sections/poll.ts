@@ -29,6 +29,8 @@ export const pollSchema = z
       ),
     interval: duration('30s')
       .refine((ms) => ms >= MIN_INTERVAL_MS && ms <= HOUR_MS, 'must be between 100ms and 1h')
-      .describe('Pause between polling rounds. A shorter interval sends more requests to the forge.'),
+      .describe(
+        'Pause between polling rounds. A shorter interval sends more requests to the forge. A repository that mindmesh has just written to is polled sooner.',
+      ),
   })
   .prefault({});

@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import type { JsonObject } from '#lib/json.ts';
+import { HOUR_MS } from '#protocols/time.ts';
 import type { DatedListing } from '#roles/ports/forge/feed.ts';
 import { parseForgeTime } from '../../shared/polled-thread.ts';
 import { type PaginationOptions, splitRepository } from '../../shared/rest.ts';
-import type { GitHub, GitHubParameters } from '../client.ts';
+import type { GitHub, GitHubParameters, GitHubResponse } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';
 import { fetchOne } from '../fetch-one.ts';
 import { requestGraphql } from '../graphql.ts';
@@ -43,15 +44,18 @@ export class RepositoryReader {
 
   async list<T>(path: string, schema: z.ZodType<T>, options: ListOptions): Promise<DatedListing<T>> {
     const { limit, listField, ...query } = options;
-    let date: unknown;
+    let headers: GitHubResponse['headers'] | undefined;
     const request: GitHub['request'] = async (...args) => {
       const reply = await this.#github.request(...args);
-      date ??= reply.headers.date;
+      headers ??= reply.headers;
       return reply;
     };
     const parameters = { ...this.#where, ...query };
     const pages = { route: ROUTE + path, parameters, schema, limit, listField };
-    return { ...(await fetchAllPages({ request }, pages, this.#signal)), now: parseForgeTime(date) };
+    const listing = await fetchAllPages({ request }, pages, this.#signal);
+    // https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api#avoid-polling
+    const pauseMs = Math.min(Number(headers?.['x-poll-interval']) * 1_000 || 0, HOUR_MS);
+    return { ...listing, now: parseForgeTime(headers?.date), pauseMs };
   }
 }
 
