@@ -103,8 +103,9 @@ function limitRate(octokit: Octokit, isThrottled: boolean, { clock }: OctokitPar
   return limit;
 }
 
-/** Creating a token is a POST but does not count as content. */
-function isWrite({ method, url }: { readonly method: string; readonly url: string }): boolean {
+/** Creating a token and a GraphQL query are POSTs, but do not count as content. */
+function isWrite({ method, url, query }: { readonly method: string; readonly url: string; readonly query?: unknown }) {
+  if (url.endsWith('/graphql')) return !/^\s*query\b/.test(String(query));
   return method !== 'GET' && method !== 'HEAD' && !url.endsWith('/access_tokens');
 }
 

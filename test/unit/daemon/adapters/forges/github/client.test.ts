@@ -135,6 +135,20 @@ for (const { id, answer, code, says = /./ } of FAILURES) {
   }
 }
 
+test('github / client / a GraphQL query does not wait between writes, but a mutation does', async (t) => {
+  const clock = manualRuntime();
+  const server = await scriptedHttp(t, () => ({}));
+  const options = { baseUrl: server.url, token: new Secret(TOKEN, 'test') };
+  const github = new GitHubClient(options, { log, version: '1', clock });
+  await github.request('POST /graphql', { query: 'mutation { a }' });
+  const second = github.request('POST /graphql', { query: 'mutation { b }' });
+  await github.request('POST /graphql', { query: 'query { c }' });
+  assert.deepEqual(server.asked.at(-1)?.body, { query: 'query { c }' });
+  assert.equal(server.asked.length, 2);
+  await clock.advance(1_000);
+  await second;
+});
+
 test('github / client / retries reads after 502, but never writes', async (t) => {
   let failures = 2;
   const { github, asked } = await clientTo(t, () => (failures-- > 0 ? { status: 502 } : { json: '[]' }));
