@@ -10,12 +10,13 @@ const BASE_INTERVAL_MS = 30_000;
  * people cannot use up the budget of one that was just written to.
  */
 const EARLY_PHASES = [
-  { untilMs: 12_000, pauseMs: 2_000, maxDebtMs: 90_000 },
-  { untilMs: 5 * MINUTE_MS, pauseMs: 5_000, maxDebtMs: 70_000 },
-  { untilMs: 15 * MINUTE_MS, pauseMs: 10_000, maxDebtMs: 70_000 },
+  { untilMs: 4_000, pauseMs: 2_000, maxDebtMs: 60_000 },
+  { untilMs: 12_000, pauseMs: 2_000, maxDebtMs: 45_000 },
+  { untilMs: 5 * MINUTE_MS, pauseMs: 5_000, maxDebtMs: 40_000 },
+  { untilMs: 15 * MINUTE_MS, pauseMs: 10_000, maxDebtMs: 40_000 },
 ] as const;
 /** The average over all repositories. GitHub allows 900 requests a minute. */
-export const EARLY_REQUESTS_PER_MINUTE = 120;
+export const EARLY_REQUESTS_PER_MINUTE = 300;
 /** On a slow forge, the rest of the time is left for the rounds. */
 const MAX_TIME_SHARE = 1 / 2;
 
@@ -67,11 +68,11 @@ export class EarlyPolls<T> {
     this.#paidAt = Math.max(this.#paidAt, startedAt) + costMs;
   }
 
-  /** Returns the repository to poll now. Of several, the one with the latest write is the most likely to have news. */
+  /** Returns the repository to poll now. A write that was just made is the most likely to be news; the others take turns. */
   findDue(now: number): T | undefined {
-    let due: T | undefined;
-    for (const [repository, plan] of this.#plans) if (this.#getStart(plan) <= now) due = repository;
-    return due;
+    const due = [...this.#plans].filter(([, plan]) => this.#getStart(plan) <= now);
+    const fresh = due.findLast(([, { writtenAt }]) => now - writtenAt < EARLY_PHASES[0].untilMs);
+    return (fresh ?? due.sort(([, a], [, b]) => a.dueAt - b.dueAt)[0])?.[0];
   }
 
   /** Returns when the next early poll may start, or infinity. */

@@ -58,7 +58,7 @@ export const FORGE_LIMITS: Limits = {
     [
       'Requests of the early polls of a node',
       `about ${count(EARLY_REQUESTS_PER_MINUTE)} a minute, on average`,
-      'Repositories with older writes wait for the next round.',
+      'The pauses between early polls grow.',
     ],
   ],
   'Model requests': [

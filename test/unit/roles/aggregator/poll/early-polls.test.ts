@@ -102,6 +102,23 @@ test('aggregator / early polls / a series of writes on a slow forge leaves a bud
   assertAtMost(await timeEvent('status'), 8_000);
 });
 
+test('aggregator / early polls / busy repositories take turns, and do not delay a new pull request', async (t) => {
+  const repositories = MANY.slice(0, 3);
+  const { github, openPull, write, pass, timeEvent, listPolls } = await setUp(t, { repositories: MANY.slice(0, 4) });
+  for (let count = 0; count < 30; count++) {
+    const repository = repositories[count % 3] ?? APP;
+    if (count < 3) openPull(repository);
+    github.add(repository, 'comments');
+    write(repository);
+    await pass(10_000);
+  }
+  for (const repository of repositories)
+    assertAtMost(Math.max(...listPauses(listPolls(repository).slice(1))), INTERVAL_MS / 2);
+  openPull(MANY[3]);
+  assertAtMost(await timeEvent('pull_request.opened', MANY[3]), 5_000);
+  assertWithinLimits(github);
+});
+
 test('aggregator / early polls / they end by themselves, and a quiet repository gets none', async (t) => {
   const { write, listPolls, runtime } = await setUp(t, { repositories: [APP, 'acme/quiet'] }, 0);
   write('ACME/App');
