@@ -1,14 +1,17 @@
 import { sumBy } from '#lib/sum.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
-import { buildEventId, computeDigest } from '#protocols/ids.ts';
+import { buildEventId, computeDigest, type EventId } from '#protocols/ids.ts';
 import { parseIssueSubject } from '#protocols/repositories/subject-name.ts';
 import { DAY_MS } from '#protocols/time.ts';
-import { isPush, isThreadChange } from '#roles/policy/forges/forges.ts';
+import { isPolled, isPush, isThreadChange } from '#roles/policy/forges/forges.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { eachListed } from '#roles/replica/queries/listed-events.ts';
 import { loadSubjectActions } from '#roles/replica/queries/subject-actions.ts';
 import { getEventRow, loadDecidedEvents } from '#roles/replica/queries/subject-events.ts';
 import { lookupEventPull } from '#roles/replica/tables/developed-pulls.ts';
+import { EVENT_LISTS } from '#roles/replica/tables/event-lists.ts';
 import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { listFindingOverrides } from '../../review/overrides/overrides.ts';
@@ -50,17 +53,31 @@ export async function findDueEvents(
   const ends = (await loadSubjectActions(subject, CHECKS_ENDED, tables)).filter((each) => each.head === head);
   const checks = ends.at(-1);
   const reviews = await summarizeReviews(subject, parts);
-  const base = `${parseIssueSubject(subject)?.repository}@refs/heads/${pull.base.ref}`;
-  const push = (await loadDecidedEvents(base, tables)).find(isPush);
+  const base = { repository: parseIssueSubject(subject)?.repository ?? '', branch: pull.base.ref };
+  const baseChange = await findBaseChange(base, Math.max(generation.created_at, now - MAX_CAUSE_AGE_MS), tables);
   const causes = [
     checks?.hasFailed === true && isFresh(getEventRow(checks.eventId, tables)?.at) ? checks.eventId : '',
     reviews.isSerious && isFresh(reviews.at) ? reviews.state : '',
-    push !== undefined && push.at > generation.created_at && isFresh(push.at) ? push.eventId : '',
+    baseChange ?? '',
   ];
   const due = causes.some((cause) => cause !== '') ? [createRepairEvent(event, [head, ...causes], now)] : [];
   if (checks?.heldBy === undefined || !pull.draft) return due;
   const looks = Math.min(MAX_EARLY_LOOKS, ends.filter(({ heldBy }) => heldBy === 'reviews').length);
   return [...due, ...(await createLookEvents(checks, [subject, head, reviews.state, `${looks}`], parts))];
+}
+
+/** Returns the id of the latest event that may have moved a base branch. Polling reports no pushes, but it does merges. */
+async function findBaseChange(
+  { repository, branch }: { readonly repository: string; readonly branch: string },
+  after: number,
+  tables: Tables,
+): Promise<EventId | undefined> {
+  const push = (await loadDecidedEvents(`${repository}@refs/heads/${branch}`, tables)).find(isPush);
+  for await (const { at, eventId, kind, subject } of eachListed(EVENT_LISTS.changes, tables)) {
+    if (at <= Math.max(after, push?.at ?? 0)) break;
+    if (kind === 'pr_merged' && isPolled({ id: eventId }) && subject.startsWith(`${repository}#`)) return eventId;
+  }
+  return push !== undefined && push.at > after ? push.eventId : undefined;
 }
 
 /** `state` differs whenever the open remarks may differ. */

@@ -74,8 +74,8 @@ export class PullWatch extends Follower {
       case 'override':
         return [record.subject];
       case 'distribution': {
-        if (record.kind !== 'commit_graph') return [record.subject];
-        const [repository] = record.subject.split('@');
+        if (record.kind !== 'commit_graph' && record.kind !== 'pr_merged') return [record.subject];
+        const [repository] = record.subject.split(/[@#]/);
         return [...this.#open].filter((subject) => subject.startsWith(`${repository}#`));
       }
       default:

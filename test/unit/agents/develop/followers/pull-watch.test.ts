@@ -4,7 +4,7 @@ import { PullWatch } from '../../../../../agents/develop/followers/pull-watch.ts
 import { CHECKS_ENDED, isRepairEvent } from '../../../../../agents/develop/routing/repair.ts';
 import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { withMarker } from '../../../../../protocols/effects/marker.ts';
-import { buildSlotId } from '../../../../../protocols/ids.ts';
+import { buildSlotId, EventIdSchema } from '../../../../../protocols/ids.ts';
 import { DAY_MS, MINUTE_MS } from '../../../../../protocols/time.ts';
 import type { FileRule } from '../../../../../protocols/work/route.ts';
 import { fixRoutes } from '../../../../../roles/orchestrator/routing/definitions/route-source.ts';
@@ -41,7 +41,12 @@ async function failing() {
     await pulls.stop();
     return (await recordsOn(tables)).filter((record) => record.type === 'event' && isRepairEvent(record.event)).length;
   };
-  return { runtime, watch };
+  const merge = async (id: string, subject: string) => {
+    await runtime.advance(1_000);
+    const merged = pullRequestEvent({ merged: true }, { id: EventIdSchema.parse(id), subject, kind: 'pr_merged' });
+    await replica.append({ ...eventRecord(4, { event: merged }), at: runtime.wall() });
+  };
+  return { runtime, watch, merge };
 }
 
 interface Watching {
@@ -60,6 +65,16 @@ suite('orchestrator / repairs', () => {
     assert.equal(await watch({ isOwner: () => false }), 0);
     const from = runtime.monotonic() + MINUTE_MS;
     assert.equal(await watch({ isOwner: () => runtime.monotonic() > from }), 1);
+  });
+
+  test('with polling, which reports no pushes, a merge in the same repository asks for one', async () => {
+    const { watch, runtime, merge } = await failing();
+    await runtime.advance(2 * DAY_MS);
+    await merge('github:poll-1', 'acme/other#8');
+    await merge('github:by-webhook', 'acme/app#8');
+    assert.equal(await watch(), 0);
+    await merge('github:poll-2', 'acme/app#9');
+    assert.deepEqual([await watch(), await watch()], [1, 1]);
   });
 
   test('none is asked for without a route, or for a check that failed days ago', async () => {
