@@ -87,7 +87,8 @@ export function suggestFix(review: GeneralReview, subject: string): string {
     return `If ${partner} has ended the partnership, first remove it from orgs.yaml. ${ASK_AGAIN}`;
   if (cause === REVIEW_CAUSES.unequipped) return EQUIP_NODE;
   if (cause === 'allowance') return `${ASK_AGAIN} To allow more each day, raise model.budgets.outsiders.`;
-  if (cause === 'size') return `Split the pull request, or exclude files with reviews.paths. ${ASK_AGAIN}`;
+  if (cause === 'size')
+    return `${ASK_AGAIN} If files stay unread, split the pull request, or exclude them with reviews.paths.`;
   if (reason === 'no-node') {
     const start =
       'Start a node that runs the general, or enable the general on the Mesh page of the dashboard (`mindmesh ui`).';

@@ -7,6 +7,8 @@ import { renderCode, renderInline } from './outgoing.ts';
 
 const RETRY_HINT = 'A maintainer can comment `/mindmesh review` to retry.';
 const START_HINT = 'A maintainer can comment `/mindmesh review` to start the review now.';
+export const CONTINUE_HINT =
+  'A maintainer can comment `/mindmesh review` to continue with the unread files. If they stay unread, split the pull request, or exclude them with `reviews.paths` in `.mindmesh.yaml`.';
 
 /** Returns `Not reviewed` or `Partly reviewed`. */
 export function formatIncompleteTitle({ state }: Pick<Incomplete, 'state'>): string {
@@ -20,12 +22,13 @@ export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): 
   return `${formatIncompleteReason(incomplete, redact)} ${formatNextStep(incomplete)}`;
 }
 
-function formatNextStep({ cause, retryAt }: Incomplete): string {
+function formatNextStep({ state, cause, retryAt }: Incomplete): string {
   if (cause === 'allowance') return retryAt === undefined ? START_HINT : `The review will be retried. ${START_HINT}`;
   if (retryAt !== undefined) return 'The review will be retried.';
   if (cause === 'own-exclusion')
     return 'If the default branch has these patterns by now, a maintainer can comment `/mindmesh review`. Otherwise a maintainer must check these files, and can then override the check.';
   if (isUnjudgedCause(cause)) return 'A maintainer must check these files, and can then override the check.';
+  if (cause === 'size' && state === 'partial') return CONTINUE_HINT;
   if (cause === 'size')
     return 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`. A maintainer can then comment `/mindmesh review`.';
   const resumes = awaitsRepair({ reason: 'incomplete', cause });

@@ -11,6 +11,7 @@ import {
   REVIEW_CHECK,
   UNTRUSTED,
 } from '#protocols/work/review-state.ts';
+import { CONTINUE_HINT } from '../../context/markdown/incomplete.ts';
 import { titleOf } from '../../context/prompts/prompt.ts';
 import { isExcludingSetting } from '../../repository/diff/review-scope.ts';
 import type { Override } from '../overrides/overrides.ts';
@@ -158,6 +159,10 @@ function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling 
     return pend(`the reviewer ${unoffered.join(', ')} is not available`, ADVICE.unoffered(unoffered));
   if (awaitsInspection(state)) return { ...NEEDS_INSPECTION, ...waiting };
   if (state.state === 'pending') return pend(formatReviewReason(state), advisePending(state));
+  if (state.state === 'given-up' && state.cause === 'size') {
+    const title = `Not fully reviewed: ${formatReviewReason(state)}`;
+    return { is: 'given-up', title, advice: CONTINUE_HINT, hint: '/mindmesh review' };
+  }
   if (state.state === 'given-up') return fail(formatReviewReason(state), adviseGivenUp(state));
   if (findings.isUnreadable) return fail('earlier findings could not be read', ADVICE.access);
   if (findings.mayGrow) return PROVISIONAL;
