@@ -114,7 +114,7 @@ export class RepositoryPoll {
       this.#log.warn({}, 'skipping updates that are too old or exceed the limit; they create no events');
       cursor.skippedAt = now;
     }
-    const unread = updates.filter((update) => !(isEarly && isSettling(cursor.threads[update.number], update, now)));
+    const unread = isEarly ? selectUrgent(updates, cursor, now) : updates;
     const failures = yield* this.#tryEach(unread, (update) => this.#pollThread(update, cursor, since));
     if (updates.every((update) => isUpToDate(cursor.threads[update.number], update))) advance(cursor, items, now);
     const idle = this.#listOpenPulls().filter(({ state }) => state.number === idlePull);
@@ -223,6 +223,12 @@ export class RepositoryPoll {
       .filter(({ activeAt }) => activeAt > this.#now - ACTIVE_MS)
       .slice(0, limit);
   }
+}
+
+/** Omits threads that were just read, and puts new ones first, because a review may wait for them. */
+function selectUrgent(updates: readonly ThreadUpdate[], { threads }: Cursor, now: number): ThreadUpdate[] {
+  const rank = ({ number }: ThreadUpdate) => Number(threads[number] !== undefined);
+  return updates.filter((each) => !isSettling(threads[each.number], each, now)).sort((a, b) => rank(a) - rank(b));
 }
 
 function listByActivity(threads: Cursor['threads']): ThreadCursor[] {

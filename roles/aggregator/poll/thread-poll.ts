@@ -55,7 +55,7 @@ export async function pollThread(
   const mayLag = state.updatedAt < update.updatedAt - SETTLE_MS && now < update.updatedAt + MAX_LAG_MS;
   const isStale = mayLag || state.updatedAt < (known?.state.updatedAt ?? 0);
   // An event must not carry a thread that is older than its act.
-  if (isStale || !isUnchanged(thread, await feed.readThread(update, signal), known)) return undefined;
+  if (isStale || !isUnchanged(thread, await feed.readThread(update, signal), known, now)) return undefined;
   if (timeline.cut)
     context.log.warn(
       { number: state.number },
@@ -78,9 +78,13 @@ export async function pollThread(
   return { ...cursor, state, readAt: now };
 }
 
-function isUnchanged(first: FeedThread, second: FeedThread, known: ThreadCursor | undefined): boolean {
+function isUnchanged(first: FeedThread, second: FeedThread, known: ThreadCursor | undefined, now: number): boolean {
+  // A pull request gets its reviewers right after it is opened, and any time since then is close enough for a push.
+  // That does not hold for a fork, whose latest push decides how far the event is trusted (T6).
+  const isJustOpened =
+    known === undefined && first.state.pull?.branch !== undefined && now < first.createdAt + MAX_LAG_MS;
   // A new head may show before the time of its push does. Other updates must not hold up a busy thread.
-  const isPushed = first.state.pull?.head !== known?.state.pull?.head;
+  const isPushed = !isJustOpened && first.state.pull?.head !== known?.state.pull?.head;
   const toContent = ({ state, labels }: FeedThread) => ({ ...state, labels, ...(!isPushed && { updatedAt: 0 }) });
   return JSON.stringify(toContent(first)) === JSON.stringify(toContent(second));
 }

@@ -89,6 +89,14 @@ test('aggregator / early polls / an own pull request, the answer of a person and
   assert.equal(lines().length, 3);
 });
 
+test('aggregator / early polls / a new pull request is reported although it is updated while it is read', async (t) => {
+  const { github, openPull, pass, timeEvent } = await setUp(t, {}, 300);
+  openPull();
+  await pass(2_000);
+  github.add(APP, 'comments');
+  assertAtMost(await timeEvent('pull_request.opened'), 2_000);
+});
+
 test('aggregator / early polls / a series of writes on a slow forge leaves a budget for the result of CI', async (t) => {
   const { github, openPull, write, pass, timeEvent } = await setUp(t, { repositories: MANY }, 400);
   openPull();
