@@ -148,7 +148,7 @@ test('marked files / after a push, one that has lost its mark is read, and one t
     const since = { ...context.commits, head: 'c'.repeat(40) };
     const list = <T>(items: readonly T[]) => ({ items, cut: false });
     Object.assign(context.raw, {
-      changedFiles: async ({ commits }: { commits: CommitRange }) => list(commits === since ? [USER] : now),
+      changedFiles: async ({ commits }: { commits: CommitRange }) => list(commits.head === since.head ? [USER] : now),
       compare: async () => ({ commits: list([]), files: list(pushed) }),
     });
     return selectRead((await loadReviewScope(context, since))?.files ?? assert.fail());
