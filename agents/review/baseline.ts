@@ -2,17 +2,16 @@
 // is one too. Its unread files are read by the next review, unless a size limit excluded them and still does.
 import * as z from 'zod';
 import { sumBy } from '#lib/sum.ts';
-import { flatMapInTurns } from '#lib/turns.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
+import type { IncompleteCause } from '#protocols/work/incomplete.ts';
 import type { Incomplete } from '#protocols/work/result.ts';
 import { type ReviewProgress, ReviewProgressSchema } from '#protocols/work/review-progress.ts';
 import { parseReviewCommand, parseReviewRetry } from '#roles/policy/review.ts';
 import type { CommitRange } from '#roles/ports/forge/forge.ts';
-import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { ToolContext } from '../context/task/tool-context.ts';
 import { describeUnread, findSkipReason, lacksPatch } from '../repository/diff/changed-files.ts';
 import { hasNewlyNamedFiles } from '../repository/diff/other-files.ts';
-import { type Cursor, listUnreadFiles, measureUnread, type PagedFile } from '../repository/diff/pages.ts';
+import { type Cursor, listUnreadFiles, type PagedFile } from '../repository/diff/pages.ts';
 import { encodeProgress } from '../repository/diff/progress.ts';
 import { type Baseline, loadReviewScope, type ReviewScope } from '../repository/diff/scope.ts';
 import { isFullyRead } from './publishing/gaps.ts';
@@ -69,10 +68,10 @@ export async function planBaseline(
   return { sincePartial: { ...commits, progress, defersUnread, problem: incomplete.problem } };
 }
 
-async function isStillTooLarge({ fittingBytes }: ReviewProgress, toolContext: ToolContext): Promise<boolean> {
-  if (fittingBytes === undefined) return false;
+async function isStillTooLarge({ fittingChars }: ReviewProgress, toolContext: ToolContext): Promise<boolean> {
+  if (fittingChars === undefined) return false;
   const scope = await loadReviewScope(toolContext);
-  return scope !== undefined && (await measureFiles(scope.change, {}, toolContext.redact)) > fittingBytes;
+  return scope !== undefined && measurePatches(scope.change) > fittingChars;
 }
 
 /** Returns the files that neither this review nor its baseline has read in full, the most relevant first. */
@@ -97,30 +96,31 @@ export function describeGap(scope: ReviewScope, cursor: Cursor, session?: Sessio
 
 interface Reading {
   readonly cursor: Cursor;
-  /** Set if a size limit ended this review: the bytes that it read. */
-  readonly limitBytes?: number;
-  /** Whether anything ended it before its last page. */
-  readonly hasStopped?: boolean;
+  /** Set if anything ended this review before its last page. */
+  readonly stoppedBy?: IncompleteCause;
 }
 
 /** Returns what the next review can build on, if this one turns out to be partial. */
-export async function describeProgress(
+export function describeProgress(
   scope: ReviewScope,
-  { cursor, limitBytes, hasStopped }: Reading,
+  { cursor, stoppedBy }: Reading,
   { sincePartial }: SessionBaseline,
-  redact: Redact,
-): Promise<ReviewProgress> {
+): ReviewProgress {
   const unread = listGapFiles(scope, cursor);
   const progress = encodeProgress(scope.change, unread);
-  if (limitBytes !== undefined) {
+  if (stoppedBy === 'size') {
+    // A position within a file counts line numbers too, which take less than half of a page.
+    const readInPart = sumBy(Object.values(cursor), (position) => (position === true ? 0 : Math.floor(position / 2)));
+    const readNow = measurePatches(scope.files) - measurePatches(listUnreadFiles(scope.files, cursor)) + readInPart;
     // Earlier reviews may have read more of the change than one review can.
-    const readBytes = (await measureFiles(scope.change, {}, redact)) - (await measureFiles(unread, cursor, redact));
-    return { ...progress, fittingBytes: Math.max(limitBytes, readBytes) };
+    const readInAll = measurePatches(scope.change) - measurePatches(unread);
+    return { ...progress, fittingChars: Math.max(readNow, readInAll) };
   }
-  const keepsLimit = !hasStopped && scope.deferred?.[0] !== undefined;
-  return keepsLimit ? { ...progress, fittingBytes: sincePartial?.progress.fittingBytes } : progress;
+  const keepsLimit = stoppedBy === undefined && scope.deferred?.[0] !== undefined;
+  return keepsLimit ? { ...progress, fittingChars: sincePartial?.progress.fittingChars } : progress;
 }
 
-async function measureFiles(files: readonly PagedFile[], cursor: Cursor, redact: Redact): Promise<number> {
-  return sumBy(await flatMapInTurns(files, (file) => [measureUnread(file, cursor, redact)]), (bytes) => bytes);
+/** Counts the patches as the forge sent them, because masking all of a large change takes seconds. */
+function measurePatches(files: readonly PagedFile[]): number {
+  return sumBy(files, (file) => (findSkipReason(file) === undefined ? (file.patch?.length ?? 0) : 0));
 }

@@ -265,7 +265,7 @@ async function withEarlierRemarks(
     const news = [resumed, formatEarlierRemarks(earlier, advice?.text, last?.answer.summary)];
     return { reviewing: { ...session, earlier, news: news.filter(Boolean).join('\n\n') } };
   }
-  const progress = await describeProgress(scope, { cursor: {} }, session, toolContext.redact);
+  const progress = describeProgress(scope, { cursor: {} }, session);
   return {
     reviewing: { ...session, progress, earlier, news: '' },
     skip: 'The new commits change nothing that the reviewers read.',

@@ -9,7 +9,7 @@ export const ReviewProgressSchema = z.object({
   files: z.string(),
   /** One character for each of these paths: `+` if the file was read in full. */
   read: z.string(),
-  /** Set if a size limit ended the review: the size of a change that is within that limit. */
-  fittingBytes: z.int().nonnegative().optional(),
+  /** Set if a size limit ended the review: the characters in the patches of a change that is within that limit. */
+  fittingChars: z.int().nonnegative().optional(),
 });
 export type ReviewProgress = z.infer<typeof ReviewProgressSchema>;

@@ -83,12 +83,6 @@ export function measureFile(file: PagedFile, redact: Redact): number {
   return Buffer.byteLength(formatFileHeader(file, false, redact)) + SEPARATOR_BYTES + Buffer.byteLength(text);
 }
 
-/** Returns about how many bytes of a file the pages after this position have. */
-export function measureUnread(file: PagedFile, cursor: Cursor, redact: Redact): number {
-  const offset = cursor[computeCursorKey(file)] ?? 0;
-  return offset === true || !isReadable(file) ? 0 : measureFile(file, redact) - offset;
-}
-
 /** Returns the files that need reading and were not shown whole, the most relevant first. */
 export function listUnreadFiles(files: readonly PagedFile[], cursor: Cursor): readonly PagedFile[] {
   return rankFiles(

@@ -218,8 +218,6 @@ async function concludeReview(
   // An automation that could not check everything has to read the same lines again.
   if (reviewing === undefined || scope === undefined || batches.unchecked !== undefined)
     return { transcript, analysis };
-  const limitBytes = stop?.cause === 'size' ? batches.bytes : undefined;
-  const reading = { cursor: batches.cursor, limitBytes, hasStopped: stop !== undefined };
-  const progress = await describeProgress(scope, reading, reviewing, step.toolContext.redact);
+  const progress = describeProgress(scope, { cursor: batches.cursor, stoppedBy: stop?.cause }, reviewing);
   return { transcript: { ...transcript, reviewing: { ...reviewing, progress } }, analysis };
 }
