@@ -1,6 +1,7 @@
 import * as z from 'zod';
+import { asObject } from '#lib/json.ts';
 import { BlobNameSchema } from '../blob.ts';
-import { createParser } from '../compiled-parser.ts';
+import { createParser, type ParseResult } from '../compiled-parser.ts';
 import { DefinedReviewSchema } from '../definitions/defined-review.ts';
 import { SetStampSchema } from '../definitions/set-stamp.ts';
 import { SignedSetSchema } from '../definitions/signed-set.ts';
@@ -478,7 +479,23 @@ export type RecordType = MeshRecord['type'];
 /** A record before it is written. The journal adds the version. */
 export type NewRecord<R extends MeshRecord = MeshRecord> = R extends unknown ? Omit<R, 'v'> : never;
 
-export const parseRecord = createParser(RecordSchema);
+type RecordParser = (value: unknown) => ParseResult<MeshRecord>;
+
+/** By type, and for a kept record by its own type too. V8 takes 130 MB to optimize one compiled parser for all of them. */
+const PARSERS = new Map<unknown, RecordParser>(
+  RecordSchema.options.map((schema) => [schema.shape.type.value, createParser(schema)]),
+);
+const KEPT_PARSERS = new Map<unknown, RecordParser>(
+  KEEPABLE_SCHEMAS.map((record) => [record.shape.type.value, createParser(KeptRecordSchema.extend({ record }))]),
+);
+/** Only describes the problem. */
+const parseUnknownType = createParser(RecordSchema);
+
+export function parseRecord(value: unknown): ParseResult<MeshRecord> {
+  const { type, record } = asObject(value);
+  const parse = type === 'kept' ? KEPT_PARSERS.get(asObject(record).type) : PARSERS.get(type);
+  return (parse ?? parseUnknownType)(value);
+}
 
 /**
  * A record, or the reason that it cannot be read or does not count. Such records are reported and skipped, and raise no
