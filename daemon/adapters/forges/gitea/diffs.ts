@@ -1,10 +1,10 @@
-import { LRUCache } from 'lru-cache';
 import * as z from 'zod';
 import { SingleFlight } from '#lib/single-flight.ts';
 import { withoutHost } from '#protocols/repositories/repository-name.ts';
 import type { Diffs } from '#roles/ports/forge/diffs.ts';
 import type { ChangedFile, CommitRange, Comparison } from '#roles/ports/forge/forge.ts';
-import { estimateSize, hasBinaryName, MAX_CACHED_DIFF_CHARS } from '../shared/changed-files.ts';
+import { hasBinaryName } from '../shared/changed-files.ts';
+import { DiffCache } from '../shared/diff-cache.ts';
 import { type RestApi, splitRepository } from '../shared/rest.ts';
 import { BARE_COMMITS, REPOSITORY_PATH } from './pulls.ts';
 
@@ -18,10 +18,7 @@ const NewestCommitSchema = z.tuple([z.object({ sha: z.string() })]);
 export class GiteaDiffs {
   readonly #api: RestApi;
   readonly #git: Diffs;
-  readonly #cache = new LRUCache<string, BasedComparison>({
-    maxSize: MAX_CACHED_DIFF_CHARS,
-    sizeCalculation: estimateSize,
-  });
+  readonly #cache = new DiffCache<BasedComparison>();
   readonly #flights = new SingleFlight<BasedComparison>();
 
   constructor({ api, diffs }: { readonly api: RestApi; readonly diffs: Diffs }) {
@@ -35,11 +32,8 @@ export class GiteaDiffs {
     const base = await this.#resolve(repository, range.base, signal);
     const head = await this.#resolve(repository, range.head, signal);
     const key = `${repository} ${base} ${head}`;
-    const read = async (shared: AbortSignal) => {
-      const comparison = await this.#read({ repository, base, head }, shared);
-      this.#cache.set(key, comparison);
-      return comparison;
-    };
+    const read = async (shared: AbortSignal) =>
+      this.#cache.add(key, await this.#read({ repository, base, head }, shared));
     return this.#cache.get(key) ?? this.#flights.run(key, read, signal);
   }
 

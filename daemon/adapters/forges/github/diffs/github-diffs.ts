@@ -1,4 +1,3 @@
-import { LRUCache } from 'lru-cache';
 import { Outages } from '#lib/outages.ts';
 import { SingleFlight } from '#lib/single-flight.ts';
 import { errorMessage, type MeshError } from '#protocols/errors.ts';
@@ -9,7 +8,8 @@ import type { ChangedFile, ChangeRef, CompareQuery, Comparison, IssueRef, Listin
 import type { ClonedTrees } from '#roles/ports/forge/trees.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { classifyGenerated } from '#roles/text/diff/rank.ts';
-import { estimateSize, hasBinaryName, MAX_CACHED_DIFF_CHARS } from '../../shared/changed-files.ts';
+import { hasBinaryName } from '../../shared/changed-files.ts';
+import { DiffCache } from '../../shared/diff-cache.ts';
 import type { GitHub } from '../client.ts';
 import {
   type ApiComparison,
@@ -42,8 +42,7 @@ type DiffRange = CompareQuery & Pick<ChangeRef, 'named'>;
 
 type FileName = Pick<ChangedFile, 'path' | 'previousPath' | 'mode'>;
 
-interface CacheEntry {
-  readonly comparison: Comparison;
+interface CacheEntry extends Comparison {
   readonly expiresAt: number;
 }
 
@@ -56,11 +55,8 @@ const SHA = /^[0-9a-f]{40}$/;
 export class GitHubDiffs {
   readonly trees: GitHubTrees;
   readonly #parts: GitHubDiffsParts;
-  readonly #cache = new LRUCache<string, CacheEntry>({
-    maxSize: MAX_CACHED_DIFF_CHARS,
-    sizeCalculation: ({ comparison }) => estimateSize(comparison),
-  });
-  readonly #flights = new SingleFlight<Comparison>();
+  readonly #cache = new DiffCache<CacheEntry>();
+  readonly #flights = new SingleFlight<CacheEntry>();
   /** Of the git server, by repository. */
   readonly #outages = new Outages();
 
@@ -94,16 +90,12 @@ export class GitHubDiffs {
   /** @param number the pull request, if only its files are needed; undefined to read the commits too */
   async #readCached(range: DiffRange, number: number | undefined, signal: AbortSignal): Promise<Comparison> {
     const { repository, base, head } = range;
-    if (!SHA.test(base) || !SHA.test(head)) return (await this.#read(range, number, signal)).comparison;
+    if (!SHA.test(base) || !SHA.test(head)) return toComparison(await this.#read(range, number, signal));
     const key = `${repository} ${number} ${base} ${head} ${range.named} ${range.needsModes}`;
     const cached = this.#cache.get(key);
-    if (cached !== undefined && cached.expiresAt > this.#now()) return cached.comparison;
-    const read = async (shared: AbortSignal) => {
-      const entry = await this.#read(range, number, shared);
-      this.#cache.set(key, entry);
-      return entry.comparison;
-    };
-    return this.#flights.run(key, read, signal);
+    if (cached !== undefined && cached.expiresAt > this.#now()) return toComparison(cached);
+    const read = async (shared: AbortSignal) => this.#cache.add(key, await this.#read(range, number, shared));
+    return toComparison(await this.#flights.run(key, read, signal));
   }
 
   async #read(range: DiffRange, number: number | undefined, signal: AbortSignal): Promise<CacheEntry> {
@@ -131,7 +123,9 @@ export class GitHubDiffs {
     if (files === undefined) throw refusal;
     const ttlMs = git === undefined ? 0 : INCOMPLETE_DIFF_TTL_MS;
     return {
-      comparison: { commits, files, ...(hasDiverged && { hasDiverged }) },
+      commits,
+      files,
+      ...(hasDiverged && { hasDiverged }),
       expiresAt: filled === undefined ? this.#now() + ttlMs : Number.POSITIVE_INFINITY,
     };
   }
@@ -163,6 +157,10 @@ export class GitHubDiffs {
   #now(): number {
     return this.#parts.git?.runtime.monotonic() ?? 0;
   }
+}
+
+function toComparison({ expiresAt: _, ...comparison }: CacheEntry): Comparison {
+  return comparison;
 }
 
 function isGap({ path, isOmitted }: ChangedFile, { named = [] }: DiffRange): boolean {
