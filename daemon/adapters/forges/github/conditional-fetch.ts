@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { LRUCache } from 'lru-cache';
+import { BufferedResponse } from './buffered-response.ts';
 
 interface CachedResponse {
   readonly etag: string;
@@ -49,7 +50,7 @@ export class ConditionalFetch {
       const cachedHeaders = Object.fromEntries([...response.headers].filter(([name]) => CACHED_HEADERS.includes(name)));
       if (body.length <= MAX_RESPONSE_BYTES)
         this.#cache.set(key, { etag, headers: cachedHeaders, body: compress(body) });
-      return new Response(body, { headers: response.headers });
+      return new BufferedResponse(body, response);
     };
   }
 }

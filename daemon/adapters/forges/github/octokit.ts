@@ -6,6 +6,7 @@ import type { Logger, Runtime } from '#roles/ports/runtime.ts';
 import { deadlineSignal } from '../../network/timers.ts';
 import { limitJobLogs } from '../shared/job-log-limit.ts';
 import { formatRequest } from '../shared/rest.ts';
+import { BufferedResponse } from './buffered-response.ts';
 import type { ConditionalFetch } from './conditional-fetch.ts';
 import type { GitHubOptions } from './github-options.ts';
 import { RateLimit } from './rate-limit.ts';
@@ -136,8 +137,9 @@ function createTimeoutFetch(timeoutMs: number): typeof fetch {
 function requireWholeBody(send: typeof fetch): typeof fetch {
   return async (input, init) => {
     const response = await send(input, init);
-    await response.clone().arrayBuffer();
-    return response;
+    return response instanceof BufferedResponse
+      ? response
+      : new BufferedResponse(new Uint8Array(await response.arrayBuffer()), response);
   };
 }
 
