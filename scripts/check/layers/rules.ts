@@ -280,7 +280,7 @@ export const LAYER_RULES: LayerRules = {
     },
     {
       path: 'daemon/adapters/forges/github/',
-      imports: [...ADAPTER, 'daemon/adapters/forges/shared/', DIFFS, 'roles/policy/failure.ts'],
+      imports: [...ADAPTER, 'daemon/adapters/forges/shared/', DIFFS, 'roles/policy/failure.ts', GARBAGE],
     },
     {
       path: 'daemon/adapters/forges/gitea/',
