@@ -67,8 +67,10 @@ export const GUARDED_FEATURES: readonly Feature[] = [
     via: 'issue',
     input: BESIDE_KEYS.input,
     prepare: (site) => async () => {
+      const before = site.model.requests.length;
       await buildIssue(site, TRY);
-      assert.ok(site.model.requests.some(({ body }) => JSON.stringify(body).includes('exited with code 0')));
+      const results = JSON.stringify(site.model.requests.slice(before)).match(/"function_call_output".{0,400}/g);
+      assert.match(String(results), /exited with code 0/);
     },
   },
   { name: 'check a task', via: 'dashboard', input: BESIDE_KEYS.input, prepare: prepareTaskCheck },
