@@ -67,6 +67,7 @@ export const GUARDED_FEATURES: readonly Feature[] = [
     via: 'issue',
     input: BESIDE_KEYS.input,
     prepare: (site) => async () => {
+      site.makeRoomForTests();
       const before = site.model.requests.length;
       await buildIssue(site, TRY);
       const results = JSON.stringify(site.model.requests.slice(before)).match(/"function_call_output".{0,400}/g);

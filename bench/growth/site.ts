@@ -22,6 +22,7 @@ import { Meter } from './meter.ts';
 import { answer } from './model.ts';
 
 export const REPOSITORY = 'acme/app';
+const BUILDER_MIB = 2_048;
 const FILES_PER_SCALE = 1_000;
 export const WAIT_MS = 600_000;
 
@@ -101,6 +102,8 @@ export async function startSite(scale: number, daemon: Launcher, stack: AsyncDis
   return {
     ...{ scale, dir, checkout, env, meter, pids, killed, files, lab, slack, model, client, run },
     author,
+    /** Tests in bubblewrap count against the limit of their general, while in a cluster they have Pods of their own. */
+    makeRoomForTests: () => limits.find(({ name }) => name === AGENTS)?.resize(BUILDER_MIB),
     /** Runs a command against the node. */
     operate: (...args: string[]) => run([...args, '--socket', mesh.node(NODE).socket]),
     /** Makes the branches of the repository known to the checkout, as `origin/NAME`. */

@@ -9,6 +9,7 @@ export const SMALLEST_POD_MIB = 512;
 export interface MemoryLimit {
   /** Returns a launcher whose processes, with their children, share the limit. */
   apply(launcher: Launcher): Launcher;
+  resize(mib: number): void;
   /** Counts the processes that the kernel has killed because of the limit. */
   countKills(): number;
   /** Call this after the processes have ended. */
@@ -21,20 +22,23 @@ export interface MemoryLimit {
  */
 export function createMemoryLimit(mib = SMALLEST_POD_MIB): MemoryLimit {
   const ownGroupV1 = /^\d+:memory:(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1];
-  const bytes = mib * 2 ** 20;
   // In version 2, a group that has processes cannot limit groups below it.
-  const { parent, settings, events } =
+  const { parent, limit, swap, events } =
     ownGroupV1 === undefined
-      ? { parent: '', settings: { 'memory.max': bytes, 'memory.swap.max': 0 }, events: 'memory.events' }
+      ? { parent: '', limit: 'memory.max', swap: 'memory.swap.max', events: 'memory.events' }
       : {
           parent: join('memory', ownGroupV1),
-          settings: { 'memory.limit_in_bytes': bytes, 'memory.swappiness': 0 },
+          limit: 'memory.limit_in_bytes',
+          swap: 'memory.swappiness',
           events: 'memory.oom_control',
         };
   const group = join('/sys/fs/cgroup', parent, `mindmesh-${randomUUID()}`);
   mkdirSync(group);
-  for (const [file, value] of Object.entries(settings)) writeFileSync(join(group, file), String(value));
+  const resize = (size: number) => writeFileSync(join(group, limit), String(size * 2 ** 20));
+  resize(mib);
+  writeFileSync(join(group, swap), '0');
   return {
+    resize,
     apply: ({ command, args }) => ({
       command: '/bin/sh',
       args: ['-c', 'echo $$ > "$0" && exec "$@"', join(group, 'cgroup.procs'), command, ...args],
