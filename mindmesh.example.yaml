@@ -88,7 +88,7 @@ github:
   # For ingest.github.sweep and effects. Alternatively, `app: {id: NUMBER, privateKey: {file: PATH}}`.
   token: { env: GITHUB_TOKEN }
 
-# What generals write to GitHub. By default nothing. docs/github.md lists the permissions for each.
+# What generals write to GitHub. By default nothing. docs/forges.md lists the permissions for each.
 effects:
   comments: on
   reviews: on

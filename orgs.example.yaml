@@ -1,5 +1,5 @@
 # What the org acme shares with other organisations, and what it does for them.
-# Copy this file to orgs.yaml, next to mindmesh.yaml, and adapt it. docs/reference/partners.md explains every key.
+# Copy this file to orgs.yaml, next to mindmesh.yaml, and adapt it. docs/organisations.md explains every key.
 #
 # Anything that no rule allows is denied, in both directions. `mindmesh policy test` checks the file and runs its tests.
 # Nodes apply a change within 10 seconds. If the new file is invalid, the old policy stays and `mindmesh status` warns.

@@ -73,7 +73,7 @@ export function findUnposted(demands: readonly Demand[], cards: readonly Card[])
       const effects = group[0]?.effects ?? [];
       const keys = effects.map((effect) => `effects.${effect}`);
       const problem = `${effects === FINDINGS ? 'findings' : 'results'} of ${list(group.map(({ general }) => general))} cannot be posted on ${forge === GITHUB ? 'GitHub' : forge} without ${keys.join(' or ')}`;
-      const fix = `Set ${keys.map((key) => `\`${key}: on\``).join(' and ')} in the configuration of ${list(group.flatMap(listWriters).map(({ name }) => name))}, and restart. See docs/reference/forges.md for the permissions.`;
+      const fix = `Set ${keys.map((key) => `\`${key}: on\``).join(' and ')} in the configuration of ${list(group.flatMap(listWriters).map(({ name }) => name))}, and restart. See docs/forges.md for the permissions.`;
       return { forge, effects, problem, fix, isWanted: group.some(({ isWanted }) => isWanted) };
     });
   });

@@ -161,7 +161,7 @@ export class Trial {
     if (effects?.serves('comment') !== true)
       return 'This node posts no comments: see effects.comments in its configuration.';
     if (isReplying(this.#manifest, event, this.#parts) || answer.findings.length > 0)
-      return `The output ${output} posts nothing of this answer for a ${event.kind} event: see "Output types" in docs/reference/generals.md.`;
+      return `The output ${output} posts nothing of this answer for a ${event.kind} event: see "Output types" in docs/generals.md.`;
     return `For this event, the output ${output} posts only findings, and the answer has none.`;
   }
 

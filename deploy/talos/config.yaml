@@ -20,5 +20,5 @@ data:
   mindmesh.yaml: |
     node: { org: local, cluster: local }
     mesh: { join: [mindmesh-peers.ops, mindmesh-peers.agents] }
-    # Generals write nothing to GitHub until you enable it. The Secret `github` must have a token: docs/github.md.
+    # Generals write nothing to GitHub until you enable it. The Secret `github` must have a token: docs/forges.md.
     # effects: { comments: on, reviews: on, labels: on, checks: on }

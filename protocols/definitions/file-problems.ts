@@ -39,7 +39,7 @@ function getLine({ source }: Problem): number {
 }
 
 const MAX_REPORTED_PROBLEMS = 50;
-const ROUTES_FIX = `Correct ${ROUTES_FILE}. docs/reference/definitions.md describes its routes and pauses.`;
+const ROUTES_FIX = `Correct ${ROUTES_FILE}. docs/generals.md describes its routes and pauses.`;
 
 /** @param source the directory or file, or a description of the set */
 export function invalidDefinitionsError(

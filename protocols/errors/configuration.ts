@@ -11,7 +11,7 @@ export const CONFIGURATION_ERRORS = {
     retryable: false,
     http: 400,
     text: 'the definitions in {source} are invalid: {problem}',
-    fix: 'Correct the files. docs/reference/generals.md describes the format, and `mindmesh generals new NAME.md` creates a working example.',
+    fix: 'Correct the files. docs/generals.md describes the format, and `mindmesh generals new NAME.md` creates a working example.',
   },
   'config-unreadable': {
     retryable: false,

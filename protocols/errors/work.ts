@@ -23,7 +23,7 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 409,
     text: 'no node can try {file}: {reasons}',
-    fix: 'A trial needs a reachable node with the role general, a model or the general’s endpoint, access to the repository, and this node in definitions.from. See docs/reference/definitions.md#trials.',
+    fix: 'A trial needs a reachable node with the role general, a model or the general’s endpoint, access to the repository, and this node in definitions.from. See docs/generals.md#trials.',
   },
   'general-not-here': {
     retryable: false,
@@ -101,7 +101,7 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 500,
     text: 'the general in {file} is invalid: {problem}',
-    fix: 'Fix or add the file, or remove the general’s directory. docs/reference/generals.md describes the format, and `mindmesh generals new` creates a working example.',
+    fix: 'Fix or add the file, or remove the general’s directory. docs/generals.md describes the format, and `mindmesh generals new` creates a working example.',
   },
   'tool-failed': {
     retryable: false,

@@ -60,7 +60,7 @@ export const MatchSchema = z
     review: listOf(ReviewStepSchema)
       .optional()
       .describe(
-        'Matches what an event means for the review of a pull request. changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested, written or due, but the pull request is closed. reply: a review has neither a verdict nor text; GitHub sends such a review for each reply in a thread. question: a person replied in a thread or commented `/mindmesh ask`, which a built-in general may answer (docs/conversations.md).',
+        'Matches what an event means for the review of a pull request. changed: a pull request has new commits or another base, was reopened or is ready for review. asked: an authorised person commented `/mindmesh review`. why: an authorised person commented `/mindmesh why`. over: a review is requested, written or due, but the pull request is closed. reply: a review has neither a verdict nor text; GitHub sends such a review for each reply in a thread. question: a person replied in a thread or commented `/mindmesh ask`, which a built-in general may answer (docs/reviews.md).',
       ),
     readers: listOf(z.enum(READERS))
       .optional()

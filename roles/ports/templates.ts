@@ -26,7 +26,7 @@ export interface PromptFacts {
   };
 }
 
-/** What an org adds to a general: a Markdown file, or the functions of a module (docs/reference/generals.md). */
+/** What an org adds to a general: a Markdown file, or the functions of a module (docs/generals.md). */
 export interface Customisation {
   /** The body of its Markdown file. Plain text, never a template. */
   readonly instructions?: string;

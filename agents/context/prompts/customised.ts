@@ -13,7 +13,7 @@ export interface CustomisePromptOptions {
   readonly context: Readonly<Record<string, unknown>>;
 }
 
-/** Returns what custom templates and modules see of work that calls no tools (docs/reference/generals.md). */
+/** Returns what custom templates and modules see of work that calls no tools (docs/generals.md). */
 export function buildPromptFacts(
   { general, event }: Pick<TaskContext, 'general' | 'event'>,
   { title }: Pick<Manifest, 'title'>,

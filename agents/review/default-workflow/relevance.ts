@@ -19,8 +19,8 @@ export interface Relevance {
 }
 
 const HELP = {
-  signals: 'the signals in docs/reference/reviews.md#reviewers',
-  appliesTo: 'appliesTo in docs/reference/generals.md#the-manifest',
+  signals: 'the signals in docs/reviews.md#reviewers',
+  appliesTo: 'appliesTo in docs/generals.md#the-manifest',
 } as const;
 
 /** Decides whether a general needs a model for a change: a specialist by its `signals`, others by `appliesTo`. */

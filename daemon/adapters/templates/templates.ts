@@ -104,7 +104,7 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
         throw new MeshError(
           'template-failed',
           { template: name, problem: 'the template does not exist' },
-          { fix: 'Create the template, or correct its name. docs/reference/generals.md lists the files of a general.' },
+          { fix: 'Create the template, or correct its name. docs/generals.md lists the files of a general.' },
         );
       const fullContext = { manifest: manifests.get(dirname(name)), ...context };
       try {

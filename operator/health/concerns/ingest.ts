@@ -45,7 +45,7 @@ export function checkMissingSweep({ self, members, lacksSweep, uptimeMs }: Conce
   const problem =
     'the check for missed webhooks is disabled: GitHub deliveries are lost while no aggregator is reachable';
   const fix =
-    'Set github.app on the aggregators, or list the webhooks in ingest.github.sweep.hooks (see docs/github.md). To silence this warning, set that key to [].';
+    'Set github.app on the aggregators, or list the webhooks in ingest.github.sweep.hooks (see docs/forges.md). To silence this warning, set that key to [].';
   return [warning('ingest', problem, fix)];
 }
 

@@ -26,7 +26,7 @@ export function checkUnreadableChecks({ unreadableChecks = [] }: ConcernFacts): 
   const where = others.length === 0 ? first : `${first} and ${others.length} more`;
   const problem = `this node cannot read check runs in ${where}: it follows only commit statuses, and neither marks drafts ready nor merges`;
   const fix =
-    'Use a GitHub App with the Checks permission, or a classic token: fine-grained tokens cannot read checks. See docs/github.md.';
+    'Use a GitHub App with the Checks permission, or a classic token: fine-grained tokens cannot read checks. See docs/forges.md.';
   return [warning('github', problem, fix)];
 }
 
@@ -62,7 +62,7 @@ export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernF
     .sort();
   const problem = `there is no GitHub credential on ${names.join(', ')}: generals there cannot read diffs or write to GitHub`;
   const fix =
-    'Set github.app or github.token on those nodes, and restart them. See docs/github.md. For Gitea, set gitea.url and gitea.token. Without a forge, remove ingest.github.secrets from the aggregators.';
+    'Set github.app or github.token on those nodes, and restart them. See docs/forges.md. For Gitea, set gitea.url and gitea.token. Without a forge, remove ingest.github.secrets from the aggregators.';
   return [warning('github', problem, fix)];
 }
 
@@ -101,7 +101,7 @@ function checkServedGenerals(host: string, cards: readonly NodeCard[]): Concern[
     );
   const unserved = listOffered(cards).difference(listOffered(cards.filter(({ forges }) => forges?.includes(host))));
   const problem = `tasks for ${host} are waiting: no node with a token for this host runs ${[...unserved].sort().join(', ')}`;
-  const fix = 'Set gitea.url and gitea.token on the nodes of these generals, and restart them. See docs/gitea.md.';
+  const fix = 'Set gitea.url and gitea.token on the nodes of these generals, and restart them. See docs/forges.md.';
   return unserved.size === 0 ? [] : [warning('gitea', problem, fix)];
 }
 

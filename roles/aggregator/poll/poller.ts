@@ -296,6 +296,6 @@ function suggestFix(error: unknown): string {
   if (hasCategory(error, 'not-found'))
     return 'Check the repository name in ingest.poll.repositories, and grant this node’s App or token access to it.';
   if (hasCategory(error, 'forbidden'))
-    return 'Grant this node’s App or token read access to issues, pull requests, checks and statuses. See docs/polling.md.';
+    return 'Grant this node’s App or token read access to issues, pull requests, checks and statuses. See docs/forges.md.';
   return asMeshError(error).fix;
 }

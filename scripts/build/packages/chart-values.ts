@@ -124,7 +124,7 @@ export const ChartValuesSchema = z
       })
       .partial()
       .describe(
-        'Secrets that you create, each as `{ name: SECRET, key: KEY }`, in every namespace that reads it (docs/reference/kubernetes.md#existing-secrets).',
+        'Secrets that you create, each as `{ name: SECRET, key: KEY }`, in every namespace that reads it (docs/kubernetes.md#existing-secrets).',
       ),
     keyFingerprints: z
       .record(keyName, z.array(text))

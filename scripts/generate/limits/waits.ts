@@ -56,7 +56,7 @@ export const WAIT_LIMITS: Limits = {
     [
       'Silence of a model',
       '`model.timeout`',
-      'The task [waits or is retried](reference/models.md#outages-and-slow-answers).',
+      'The task [waits or is retried](models.md#outages-and-slow-answers).',
     ],
     ['Request for embeddings', '`embeddings.timeout`', 'Code search uses keywords only.'],
     ['Request to an MCP server', 'its `timeout`', 'The call fails.'],

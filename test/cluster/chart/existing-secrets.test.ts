@@ -23,7 +23,7 @@ import { RELEASED_GITOPS } from '../installs/released-guide.ts';
 import { CHART, dir, HELM_3, HELM_4, parseObjects, render, renderText, SHIPPED } from './render.ts';
 
 const acme = await createOrg(join(dir, 'acme'), { org: 'acme', network: 'mindmesh' }, Date.now() / 1_000);
-const [homeYaml] = readExamples('docs/reference/kubernetes.md', '## Existing Secrets').yaml;
+const [homeYaml] = readExamples('docs/kubernetes.md', '## Existing Secrets').yaml;
 const HOME = parse(fillIn(RELEASED_GITOPS + homeYaml, { PUBLIC_KEY: acme.key }));
 const EU = parse(readExamples('docs/clusters.md', '## Join with Argo CD or Flux').yaml[0] ?? '');
 const AUTH_KEY = { name: 'own-tailnet', key: 'auth' };
@@ -211,7 +211,7 @@ test('cluster / existing secrets / a key that nothing uses is reported', () => {
 });
 
 test('cluster / existing secrets / the reference lists the Secrets that Pods read without being told', () => {
-  const section = readSection('docs/reference/kubernetes.md', '### Secrets with fixed names');
+  const section = readSection('docs/kubernetes.md', '### Secrets with fixed names');
   const rows = section.split('\n').filter((line) => line.startsWith('| `'));
   const variables = render(SHIPPED)
     .filter(isWorkload)

@@ -85,7 +85,7 @@ for (const [name, install] of Object.entries(INSTALLS)) {
 }
 
 test('chart / placement / the example of the manual takes effect', () => {
-  const example = blocksOf(read('docs/reference/kubernetes.md'), 'yaml').find((block) => block.includes('tolerations'));
+  const example = blocksOf(read('docs/kubernetes.md'), 'yaml').find((block) => block.includes('tolerations'));
   const values = parse(example ?? '');
   const objects = render({ ...HOME, ...values });
   assert.equal(readWarnings(objects), undefined);

@@ -84,13 +84,13 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
   });
 
   test('it then moves from values to existing Secrets, and keeps its events', async () => {
-    await type(manual('> mesh-secret', 'reference/kubernetes'));
+    await type(manual('> mesh-secret', 'kubernetes'));
     await type(`for namespace in mindmesh mindmesh-agents; do
         kubectl create secret generic acme-nodes -n $namespace --from-file=mesh-secret --from-file=anthropic
       done
       kubectl create secret generic acme-webhooks -n mindmesh --from-file=webhook-secret
       kubectl create secret generic acme-issuer -n mindmesh --from-file=acme-keys/issuer.json`);
-    const guide = readExamples('docs/reference/kubernetes.md', '## Existing Secrets');
+    const guide = readExamples('docs/kubernetes.md', '## Existing Secrets');
     const { org, existingSecrets } = parse(guide.yaml[0] ?? '');
     const [publicKey] = JSON.parse(await type('cat acme-keys/issuer.json')).keys;
     writeValues({ ...home, org: { ...org, publicKeys: [publicKey] }, existingSecrets });

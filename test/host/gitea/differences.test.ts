@@ -11,7 +11,7 @@ import { PAGE_SIZE, startGiteaLab } from '../../support/gitea/lab.ts';
 import { BOT_SCOPES } from '../../support/gitea/server.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
-// Where Gitea differs from GitHub: the table in docs/reference/forges.md.
+// Where Gitea differs from GitHub: the table in docs/forges.md.
 
 const SIGNAL = new AbortController().signal;
 const PATH = '/repos/acme/app';

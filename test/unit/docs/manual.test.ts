@@ -77,8 +77,8 @@ describe('the manual', () => {
     }
   }
 
-  it('docs / docs/reference/generals.md / the example manifest and cases are valid', () => {
-    const [manifest = '', example = ''] = blocksOf(readPage('docs/reference/generals.md'), 'json').slice(-2);
+  it('docs / docs/generals.md / the example manifest and cases are valid', () => {
+    const [manifest = '', example = ''] = blocksOf(readPage('docs/generals.md'), 'json').slice(-2);
     ManifestSchema.parse(JSON.parse(manifest));
     const { cases } = JSON.parse(example);
     assert.equal(cases.length, 2);

@@ -17,7 +17,7 @@ const writer = z
 
 export const definitionsSection = {
   name: 'definitions',
-  about: 'Generals and routes that `mindmesh apply` gives to the mesh (docs/reference/definitions.md).',
+  about: 'Generals and routes that `mindmesh apply` gives to the mesh (docs/generals.md).',
   schema: z
     .strictObject({
       from: listOf(writer)

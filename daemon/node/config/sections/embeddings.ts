@@ -24,7 +24,7 @@ const schema = z
 export const embeddingsSection = {
   name: 'embeddings',
   about:
-    'Embedding model for semantic code search, in addition to keyword search (docs/reference/generals.md). Its cost does not count towards any budget and is not in `mindmesh usage`.',
+    'Embedding model for semantic code search, in addition to keyword search (docs/generals.md). Its cost does not count towards any budget and is not in `mindmesh usage`.',
   schema,
   variables: [
     { name: 'EMBEDDINGS_API_KEY', key: 'embeddings.apiKey', parse: secretFromEnv('EMBEDDINGS_API_KEY') },

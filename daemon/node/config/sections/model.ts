@@ -44,7 +44,7 @@ const schema = z
           .boolean()
           .default(true)
           .describe(
-            'Reuse the answer when the same model is asked exactly the same question. docs/reference/models.md lists what is never cached.',
+            'Reuse the answer when the same model is asked exactly the same question. docs/models.md lists what is never cached.',
           ),
         maxAge: duration('24h').describe('How long an answer is reused.'),
         maxBytes: size('64MiB').describe('Space for answers in the store of the node; the oldest are evicted first.'),
@@ -66,7 +66,7 @@ export const modelSection = {
       name: 'ANTHROPIC_API_KEY',
       key: 'model.apiKey',
       parse: secretFromEnv('ANTHROPIC_API_KEY'),
-      help: 'Only for the provider anthropic, if no other key is set: see docs/reference/models.md.',
+      help: 'Only for the provider anthropic, if no other key is set: see docs/models.md.',
       isAnthropic: true,
     },
     {

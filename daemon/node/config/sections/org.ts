@@ -36,7 +36,7 @@ const schema = z
     issuerUrl: webUrl
       .optional()
       .describe(
-        'URL of an issuer in the same Kubernetes cluster, e.g. http://mindos-orchestrator.ops:8090/enrol. A Pod exchanges its service account token for a credential there. Requires org.keys and mesh.secret (docs/reference/kubernetes.md).',
+        'URL of an issuer in the same Kubernetes cluster, e.g. http://mindos-orchestrator.ops:8090/enrol. A Pod exchanges its service account token for a credential there. Requires org.keys and mesh.secret (docs/kubernetes.md).',
       ),
     requireCredentials: z
       .boolean()

@@ -10,7 +10,7 @@ import { asText } from '../values.ts';
 export const routesSection = {
   name: 'routes',
   about:
-    'Which generals get which events: custom rules, in addition to the built-in ones. An event must meet every condition in `match`, and a list matches if any item does. An empty `match` matches every event. `mindmesh routes` lists all, `mindmesh routes test` tests them. Used by orchestrators. One without routes inherits those of another (docs/reference/shared-settings.md).',
+    'Which generals get which events: custom rules, in addition to the built-in ones. An event must meet every condition in `match`, and a list matches if any item does. An empty `match` matches every event. `mindmesh routes` lists all, `mindmesh routes test` tests them. Used by orchestrators. One without routes inherits those of another (docs/operations.md).',
   schema: listOf(RouteSchema).default([]),
   variables: [],
   flags: [],
@@ -47,7 +47,7 @@ const routingSchema = z
 export const routingSection = {
   name: 'routing',
   about:
-    'Deadlines and defaults of routing. Used by orchestrators, which inherit the keys that they do not set (docs/reference/shared-settings.md).',
+    'Deadlines and defaults of routing. Used by orchestrators, which inherit the keys that they do not set (docs/operations.md).',
   schema: routingSchema,
   variables: [],
   flags: [

@@ -7,7 +7,7 @@ export const DEFINITION_COMMANDS: CommandTable = [
     summary: 'Give a directory of generals and routes to the whole mesh',
     featured: 'mesh',
     about:
-      'The directory replaces the applied set as a whole, without a restart. To roll back, apply an earlier directory. Exits with 1 if the set was not applied, with 2 if a file is invalid, and with 6 if the set was applied but a node that should run it does not. See docs/reference/definitions.md.',
+      'The directory replaces the applied set as a whole, without a restart. To roll back, apply an earlier directory. Exits with 1 if the set was not applied, with 2 if a file is invalid, and with 6 if the set was applied but a node that should run it does not. See docs/generals.md.',
     operands: [{ name: 'dir', help: 'directory with NAME.md files, and optionally routes.yaml', required: true }],
     options: [
       { name: 'dry-run', type: 'switch', help: 'check the set and show the changes, without applying them' },

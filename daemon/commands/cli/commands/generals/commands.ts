@@ -68,7 +68,7 @@ export const AGENTS_COMMANDS: CommandTable = [
     name: 'generals try',
     summary: 'Run the Markdown file of a general once, without effects',
     about:
-      'Runs on a node, with its model and tools, and prints what would have been posted. Requires the role applier or admin. Exits with 6 if no model or service gave a complete answer. To try a reviewer on a checkout, run `mindmesh review --general FILE`. See docs/reference/definitions.md#trials.',
+      'Runs on a node, with its model and tools, and prints what would have been posted. Requires the role applier or admin. Exits with 6 if no model or service gave a complete answer. To try a reviewer on a checkout, run `mindmesh review --general FILE`. See docs/generals.md#trials.',
     operands: [
       { name: 'file', help: 'Markdown file of the general', required: true },
       {

@@ -11,7 +11,7 @@ function renderGeneral(name: string): string {
   const title = deriveTitle(name);
   const { turns, tokens, seconds } = DEFAULT_DEFINED_BUDGET;
   return `---
-# Only "when" is required. All keys: docs/reference/generals.md
+# Only "when" is required. All keys: docs/generals.md
 when:
   events: [pull_request]      # or issue, ci_failed, pr_merged, alert, manual
   # paths: [src/billing/]     # only changes to these files

@@ -226,7 +226,7 @@ export const joinedRendering: Rendering<JoinedView> = {
       ),
       view.missingGenerals.length === 0
         ? ''
-        : `\nwarning: the invite allows generals that are not built in: ${sanitize(view.missingGenerals.join(', '))}. To run them, list them with the others under generals in mindmesh.yaml (docs/reference/generals.md). Applied generals require only definitions.from.\n`,
+        : `\nwarning: the invite allows generals that are not built in: ${sanitize(view.missingGenerals.join(', '))}. To run them, list them with the others under generals in mindmesh.yaml (docs/generals.md). Applied generals require only definitions.from.\n`,
       view.isNew ? renderNextSteps(view) : '',
       renderAbilities(view.abilities, display),
       // Last, because the exit code does not show that the invite was not used.

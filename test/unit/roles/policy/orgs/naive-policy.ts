@@ -1,4 +1,4 @@
-/** A second evaluator of `orgs.yaml`, written only from docs/reference/partners.md. It reads the file's values. */
+/** A second evaluator of `orgs.yaml`, written only from docs/organisations.md. It reads the file's values. */
 
 export interface RawRule {
   readonly kinds?: readonly string[];
