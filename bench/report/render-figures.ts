@@ -3,36 +3,46 @@ import type { AgentsReport } from '../agents/agents.ts';
 import type { FootprintReport } from '../footprint.ts';
 import { DEFAULT_PAIR } from '../ingest/ours.ts';
 import type { IngestSummary } from '../ingest/report.ts';
+import { median } from '../median.ts';
+import type { ReviewsReport } from '../reviews/report.ts';
+import type { Spending } from '../reviews/spending.ts';
 import { number, table } from './markdown.ts';
 import type { Kept } from './render.ts';
 
 type Row = readonly [what: string, result: string];
 
-const INGEST_PEERS = { queue: 'a receiver with BullMQ', probot: 'Probot, which stores nothing' } as const;
-
 /** Renders the README's table. Each figure also stands in docs/performance.md, with its method. */
-export function renderFigures({ ingest, agents, footprint }: Kept): string {
+export function renderFigures({ reviews, ingest, agents, footprint }: Kept): string {
   const rows = [
-    ...(ingest ? ingestRows(ingest) : []),
+    ...(reviews ? costRows(reviews) : []),
     ...(agents ? [reviewRow(agents)] : []),
     ...(footprint ? [memoryRow(footprint)] : []),
+    ...(ingest ? ingestRows(ingest) : []),
   ];
   return table(['what', 'result'], rows);
 }
 
-function ingestRows({ ours, peers, ratios = {}, variants }: IngestSummary): Row[] {
+function costRows({ pulls, prAgent }: ReviewsReport): Row[] {
+  const toCents = (all: readonly Spending[]) => number(median(all.map(({ inputCostUsd }) => inputCostUsd * 100)));
+  const compared = prAgent ? `; PR-Agent takes ${toCents(prAgent.pulls)}` : '';
+  const pushes = pulls.flatMap(({ push }) => push ?? []);
+  const ofPush: Row[] = pushes.length > 0 ? [['the same for a later push of four lines', `${toCents(pushes)} US cents`]] : [];
+  return [
+    [`model input of a review without tool calls, median of ${pulls.length} real pull requests`, `${toCents(pulls)} US cents${compared}`],
+    ...ofPush,
+  ];
+}
+
+function ingestRows({ ours, peers, variants }: IngestSummary): Row[] {
   if (ours === undefined) return [];
   const count = (name: string) => number(sumBy(Object.values(variants), ({ kept }) => kept[name] ?? 0));
-  const compared = Object.entries(INGEST_PEERS).flatMap(([peer, name]) =>
-    ratios[peer] === undefined ? [] : `${number(ratios[peer])} × ${name}`,
-  );
   const pair = peers?.[DEFAULT_PAIR];
   const withPeer = (perSecond: number): Row => [
     'webhooks stored by two nodes, which is the default with a peer',
     `${number(perSecond)} per second, with both nodes on the same cores`,
   ];
   return [
-    ['webhooks stored by a single node', [`${number(ours.perSecond)} per second`, ...compared].join('; ')],
+    ['webhooks stored by a single node', `${number(ours.perSecond)} per second`],
     ...(pair ? [withPeer(pair.perSecond)] : []),
     ['events lost after `kill -9`', `${count('missing')} of ${count('acknowledged')}`],
   ];

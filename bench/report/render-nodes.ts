@@ -147,7 +147,7 @@ export function retrievalSection(report: RetrievalReport): string {
     recallAt10.toFixed(3),
     anyAt10.toFixed(3),
   ];
-  return `the subjects of the last ${number(commits)} commits of ${repository} (${number(files)} files) as questions${report.embeddingModel === undefined ? '' : `, with the embeddings of ${report.embeddingModel}`}. [Generals](reference/generals.md#code-search) explains the search. A search takes ${number(report.queryMs)} ms, the first update ${number(report.firstUpdateMs)} ms, one after a commit ${number(report.nextUpdateMs)} ms.
+  return `the subjects of the last ${number(commits)} commits of ${repository} (${number(files)} files) as questions${report.embeddingModel === undefined ? '' : `, with the embeddings of ${report.embeddingModel}`}. [Generals](generals.md#code-search) explains the search. A search takes ${number(report.queryMs)} ms, the first update ${number(report.firstUpdateMs)} ms, one after a commit ${number(report.nextUpdateMs)} ms.
 
 ${table(
   ['among', 'questions', 'recall@10', 'any of the first ten'],
@@ -241,7 +241,7 @@ export function searchSection({ events, reviews, fillMs, coldMs, scanMs, queryMs
   const rows = Object.entries({ ...queryMs, 'the first overview after a start': coldMs }).map(([query, ms]) => {
     return [query, number(ms), number(ms / scanMs)];
   });
-  return `${number(events)} events in LevelDB, of which ${number(reviews)} are reviews by three generals with three findings; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. Storing [all summaries](reference/dashboard.md#search) after an upgrade takes ${number(Math.round(fillMs / 1_000))} s in the background.
+  return `${number(events)} events in LevelDB, of which ${number(reviews)} are reviews by three generals with three findings; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. Storing [all summaries](dashboard.md#search-1) after an upgrade takes ${number(Math.round(fillMs / 1_000))} s in the background.
 
 ${table(['query', 'ms', '÷ scan'], rows)}`;
 }

@@ -56,15 +56,17 @@ export function renderResults(kept: Kept, page: keyof Section): string {
     return `## ${title}\n\n\`npm run bench -- ${name}\`: ${text}\n\n*${report.machine.date}, ${nameOf(report.machine)}*`;
   };
   const sections = [
+    // Cost and sizing come first, because users decide by them.
+    section('reviews', 'Real pull requests', kept.reviews, inManual(reviewsSection)),
+    section('fortnight', 'Two weeks of a project', kept.fortnight, fortnightSection),
+    section('footprint', 'Footprint', kept.footprint, footprintSection),
+    section('growth', 'Large inputs', kept.growth, inManual(growthSection)),
+    section('agents', 'Reviews', kept.agents, agentsSection),
+    section('polling', 'Polling', kept.polling, inManual(pollingSection)),
     section('ingest', 'Ingest', kept.ingest, ingestSection),
     section('dispatch', 'Task round trip', kept.dispatch, dispatchSection),
     section('backlog', 'Backlog', kept.backlog, inManual(backlogSection)),
     section('latency', 'Latency to the orchestrator', kept.latency, inDetails(latencySection)),
-    section('agents', 'Reviews', kept.agents, agentsSection),
-    section('reviews', 'Real pull requests', kept.reviews, inManual(reviewsSection)),
-    section('growth', 'Large inputs', kept.growth, inManual(growthSection)),
-    section('fortnight', 'Two weeks of a project', kept.fortnight, fortnightSection),
-    section('polling', 'Polling', kept.polling, inManual(pollingSection)),
     section('runs', 'Runs of coding agents', kept.runs, runsSection),
     section('catch-up', 'Catch-up', kept['catch-up'], catchUpSection),
     section('fan-out', 'Fan-out', kept['fan-out'], inDetails(fanOutSection)),
@@ -78,7 +80,6 @@ export function renderResults(kept: Kept, page: keyof Section): string {
     section('logs', 'Log search', kept.logs, inDetails(logsSection)),
     section('diagnose', 'Diagnose without a model', kept.diagnose, inManual(diagnoseSection)),
     section('slack', 'Questions and commands in Slack', kept.slack, inManual(slackSection)),
-    section('footprint', 'Footprint', kept.footprint, footprintSection),
   ]
     .filter((text) => text !== undefined)
     .join('\n\n');

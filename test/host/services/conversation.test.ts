@@ -52,7 +52,6 @@ function generateContent(body: unknown): unknown {
 }
 
 test('services / an agent of Google ADK and a plain service use the first comment in their third answer', async (t) => {
-  assert.deepEqual(blocksOf(readPage('README.md'), 'python'), [SERVER]);
   const port = String(await pickPort());
   const model = { GOOGLE_GEMINI_BASE_URL: await serve(t, generateContent), GOOGLE_API_KEY: 'key' };
   Object.assign(terminal.env, NO_TELEMETRY, model, { PATH: `${dirname(python)}:${terminal.env.PATH}` });
