@@ -50,7 +50,7 @@ export const GENERAL_LIMITS: Limits = {
     ['List of patterns, clusters or paused repositories', count(MAX_DEFINED_LIST_ITEMS, 'items'), REJECTED],
     ['`reviews` in `routes.yaml` or the configuration', size(MAX_DEFAULTS_BYTES), 'The file is rejected.'],
     [
-      '`routes`, `routing`, `approvals`, `reviews` and `model.budgets` of an orchestrator, as [announced](operations.md)',
+      '`routes`, `routing`, `approvals`, `reviews` and `model.budgets` of an orchestrator, as [announced](operations.md#settings-of-the-organisation)',
       size(MAX_ANNOUNCED_BYTES),
       'The node does not start.',
     ],

@@ -41,7 +41,7 @@ explanation. Replies and help list only the commands that you can use, and peopl
 ## When an approval ends
 
 Editing the issue's title or text always ends an approval. So does a comment by somebody who may not approve,
-except on a [brief](automations.md#from-a-brief-to-a-draft), whose developer never sees it:
+except on a [brief](../automations.md#from-a-brief-to-a-draft), whose developer never sees it:
 
 | You approved | The approval ends when such a person | Then |
 |---|---|---|

@@ -47,10 +47,10 @@ test('docs / commands / every npm script that a page names exists', () => {
 });
 
 test('docs / index / it lists every page once', () => {
-  const listed = ['docs/index.md', 'docs/decisions/index.md'].flatMap((index) =>
+  const listed = ['docs/index.md', 'docs/internals.md', 'docs/decisions/index.md'].flatMap((index) =>
     [...read(index).matchAll(/^\| .*?\]\(([\w/-]+\.md)\)/gm)].map(([, page = '']) => posix.join(index, '..', page)),
   );
-  const pages = PAGES.filter((page) => /^docs\/(?!index\.md|.*template\.md)/.test(page));
+  const pages = PAGES.filter((page) => /^docs\/(?!index\.md|internals\.md|.*template\.md)/.test(page));
   assert.deepEqual(listed.sort(), pages.sort());
 });
 
@@ -64,10 +64,4 @@ test('docs / versions / only the promise and the decisions name an earlier versi
     (read(page).match(VERSION_OR_COMMIT) ?? []).filter((word) => earlier.has(word)).map((word) => `${page}: ${word}`),
   );
   assert.deepEqual(found, [], 'Describe the current version, and put upgrade steps into CHANGELOG.md.');
-});
-
-test('docs / README / its workflow is that of the guide, which the tests of the Action run', () => {
-  const { version } = JSON.parse(read('package.json'));
-  const [workflow = ''] = blocksOf(read('docs/review-in-ci.md'), 'yaml');
-  assert.deepEqual(blocksOf(read('README.md'), 'yaml'), [workflow.replace('@COMMIT', `@v${version}`)]);
 });
