@@ -10,7 +10,7 @@ import { ManifestSchema } from '../../../protocols/manifest.ts';
 import { readRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
 import { formatProblem } from '../../../protocols/settings/problem.ts';
 import { readPolicy } from '../../../roles/policy/orgs/read-policy.ts';
-import { blocksOf } from '../../journeys/manual.ts';
+import { blocksOf, readSection } from '../../journeys/manual.ts';
 import { PAGES, read as readPage } from './pages.ts';
 
 /** Top-level keys of `.mindmesh.yaml`. */
@@ -78,7 +78,8 @@ describe('the manual', () => {
   }
 
   it('docs / docs/generals.md / the example manifest and cases are valid', () => {
-    const [manifest = '', example = ''] = blocksOf(readPage('docs/generals.md'), 'json').slice(-2);
+    const [manifest = ''] = blocksOf(readSection('docs/generals.md', '### Add a general with a manifest'), 'json');
+    const [example = ''] = blocksOf(readSection('docs/generals.md', '### Test a general'), 'json');
     ManifestSchema.parse(JSON.parse(manifest));
     const { cases } = JSON.parse(example);
     assert.equal(cases.length, 2);
