@@ -241,7 +241,7 @@ export function searchSection({ events, reviews, fillMs, coldMs, scanMs, queryMs
   const rows = Object.entries({ ...queryMs, 'the first overview after a start': coldMs }).map(([query, ms]) => {
     return [query, number(ms), number(ms / scanMs)];
   });
-  return `${number(events)} events in LevelDB, of which ${number(reviews)} are reviews by three generals with three findings; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. Storing [all summaries](dashboard.md#search-1) after an upgrade takes ${number(Math.round(fillMs / 1_000))} s in the background.
+  return `${number(events)} events in LevelDB, of which ${number(reviews)} are reviews by three generals with three findings; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. Storing [all summaries](dashboard.md#search) after an upgrade takes ${number(Math.round(fillMs / 1_000))} s in the background.
 
 ${table(['query', 'ms', '÷ scan'], rows)}`;
 }

@@ -19,7 +19,7 @@ export interface Relevance {
 }
 
 const HELP = {
-  signals: 'the signals in docs/reviews.md#reviewers',
+  signals: 'the signals in docs/reviews.md#choose-the-reviewers',
   appliesTo: 'appliesTo in docs/generals.md#the-manifest',
 } as const;
 

@@ -21,7 +21,7 @@ const COMMENT_COLUMNS = 118;
 const TYPE_NAMES: Readonly<Record<string, string>> = { object: 'map', array: 'list' };
 
 const INTRODUCTION =
-  'docs/kubernetes.md describes how to install this chart. `mindmesh init --helm FILE` writes a complete file of values. For other values, docs/kubernetes.md#helm lists what an upgrade keeps.';
+  'docs/kubernetes.md describes how to install this chart. `mindmesh init --helm FILE` writes a complete file of values. For other values, docs/kubernetes.md#what-a-helm-upgrade-keeps lists what an upgrade keeps.';
 
 export function renderValuesSchema(): string {
   const unchecked = Object.fromEntries(UNCHECKED_VALUES.map((name) => [name, {}]));

@@ -30,7 +30,7 @@ export const WAIT_LIMITS: Limits = {
     [
       'Write to the disk',
       `${duration(STALL_MS)}; an idle node writes every ${duration(PROBE_INTERVAL_MS)}`,
-      'The node [withdraws](replication.md#stalls).',
+      'The node [withdraws](operations.md#stalled-disks).',
     ],
     ['Dial, opening of a stream', durations(ADDRESS_DEADLINE_MS, OPEN_DEADLINE_MS), 'The node tries again.'],
     [

@@ -4,7 +4,7 @@ import { BY, GENERAL, QUERY_OPTIONS } from '../options.ts';
 
 const INCIDENT = {
   about:
-    'Waits for the outcome, and exits with 6 if nothing was done. See docs/asking.md#commands-in-an-incidents-thread.',
+    'Waits for the outcome, and exits with 6 if nothing was done. See docs/alerts.md#commands-in-an-incidents-thread.',
   operands: [
     { name: 'event', help: 'id of the incident or of one of its alerts, or a unique prefix or suffix', required: true },
   ],

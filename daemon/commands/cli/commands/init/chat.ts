@@ -57,7 +57,7 @@ export async function setUpChat(context: InitContext, isAsked: boolean): Promise
   if (askers.length > 0)
     checklist.tick(
       `After you /invite the app to ${name}, ${askers.join(', ')} can ask it there`,
-      'To let them open reverts and issues too, add `commands: [investigate, revert, issue]` to the channel (docs/asking.md).',
+      'To let them open reverts and issues too, add `commands: [investigate, revert, issue]` to the channel (docs/alerts.md#commands-in-an-incidents-thread).',
     );
   else checklist.warn(`Nobody may ask in ${name}`, `Pass --${ASKERS_OPTION}.`);
 }
