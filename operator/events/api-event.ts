@@ -14,7 +14,7 @@ export interface ApiEventContext {
   readonly now: number;
   /** Makes the id of an event without a time unique. */
   readonly unique: string;
-  /** Builds URLs: scripts name a repository, but no server. */
+  /** Builds the URL of the event's repository, because callers of the API give only its name. */
   readonly addresses: RepositoryAddresses;
 }
 

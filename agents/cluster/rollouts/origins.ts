@@ -110,7 +110,7 @@ export function listSteps(origins: Origins, before: Origins): (Rollout['steps'][
       pair.was === was && pair.is === is && clue.image === findEarlier(clue, before)?.image ? (clue.image ?? []) : [],
     );
   const named = origins.clues.find(({ repository }) => repository !== undefined)?.repository;
-  // The named repository need not be that of a sidecar.
+  // With sidecars, a version that only an image shows may belong to a sidecar, and so to another repository.
   const isOwn = (is: string) => !origins.hasSidecars || pairs.some((pair) => pair.is === is && !pair.clue.image);
   const steps = pairs.flatMap(({ clue, was, is }) =>
     was && is && was !== is && !clue.isOfManifests
@@ -137,7 +137,7 @@ export function formatOrigins(origins: Origins, before: Origins | undefined): st
     const [{ clue, is, was } = {}] = group;
     const clues = group.map((each) => each.clue);
     const isOnlyMetadata = !clues.some(({ image }) => image);
-    // The named repository need not be that of a sidecar.
+    // An image may be a sidecar's, built from another repository. So with sidecars, only metadata links a repository.
     const isOwn = !clue?.isOfManifests && (!origins.hasSidecars || clues.some(({ image }) => !image));
     const repository = isOwn ? (clue?.repository ?? named?.repository) : undefined;
     const remarks = [

@@ -86,7 +86,10 @@ export async function checkNewFindings(
   return true;
 }
 
-/** Undoes the merges by wording among the unchecked findings about this commit, so that the check decides them. */
+/**
+ * Splits findings about this commit that were merged only because their wording is similar and that have not been
+ * checked yet. The check then decides whether they describe the same problem.
+ */
 function separateMatches({ all, reviews, verdicts }: PullRemarks, checked: readonly string[], head: string) {
   const listUnchecked = (remark: RemarkAtForge) => listIds(remark).filter((id) => !checked.includes(id));
   const merged = all.filter((remark) => {

@@ -17,7 +17,7 @@ export interface ResolveContext {
   readonly hostname: string;
   /** The directory that `~` stands for. */
   readonly home: string;
-  /** Whether `$HOME` stands for it too. */
+  /** Whether `$HOME` in a path is also replaced with the home directory. */
   readonly expandsHome: boolean;
 }
 

@@ -66,10 +66,14 @@ export interface OrgPolicy {
   /** Whether an offer of another org may reach a general of this one. */
   accept(org: string, offer: Pick<BorderOffer, 'general' | 'event'>): AcceptDecision;
   /**
-   * Whether any rule shares events with this general of another org, or accepts offers of that org for this general of
-   * ours. Only for lists of generals: `share` and `accept` decide about each event.
+   * Whether at least one rule lets us send events to this general of `org`. Use it only to list generals: `share`
+   * decides about each event.
    */
   isShared(org: string, general: string): boolean;
+  /**
+   * Whether at least one rule lets `org` send work to this general of ours. Use it only to list generals: `accept`
+   * decides about each offer.
+   */
   isAccepted(org: string, general: string): boolean;
   /** Whether every rule that shares events with this general of another org has `publish`. */
   isAlwaysPublished(org: string, general: string): boolean;
