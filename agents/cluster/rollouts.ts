@@ -9,7 +9,7 @@ import { describeArgo } from './rollouts/argo.ts';
 import { compareObjects, findChanges } from './rollouts/changes.ts';
 import { describeConfigMaps } from './rollouts/config-maps.ts';
 import { describeFlux } from './rollouts/flux.ts';
-import { joinReports, type Reading } from './rollouts/gitops.ts';
+import { type ClusterReadContext, joinReports } from './rollouts/gitops.ts';
 import { listLatestRollouts } from './rollouts/latest.ts';
 import { completeOrigins, findOrigins, formatOrigins, hasCommit, listSteps, type Origins } from './rollouts/origins.ts';
 import { type Revision, WORKLOAD_KINDS } from './rollouts/revisions.ts';
@@ -65,7 +65,7 @@ export interface History {
 export async function describeHistory(
   namespace: string,
   { kind, workload, history, cut }: LoadedWorkload,
-  reading: Reading,
+  reading: ClusterReadContext,
 ): Promise<History> {
   const policy = createValuePolicy(reading.cluster.showValues, kind, namespace);
   const traced = history.map((revision, at) => {

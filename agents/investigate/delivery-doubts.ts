@@ -2,17 +2,17 @@ import { withoutHost } from '#protocols/repositories/repository-name.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import { isTagOf } from './code/tags.ts';
 import {
-  type Blamed,
+  type BlamedChange,
   type Delivery,
   listDeliveries,
   listSpansOf,
   readWorkload,
-  type Seen,
+  type SeenChangesAndCode,
 } from './deployed-changes.ts';
 import { WORKLOAD_LABELS } from './incidents/labels.ts';
 import { isNameOf, listCommits } from './seen-changes.ts';
 
-export interface AlertEvidence extends Seen {
+export interface AlertEvidence extends SeenChangesAndCode {
   readonly alertBeganAt: number;
   readonly alertLabels?: ReadonlyMap<string, readonly string[]>;
   readonly alertRepository?: string;
@@ -36,7 +36,7 @@ const PROGRAM = /^(?:apps|cmd|services)\/(?!common\/|shared\/)([\w.-]+)\//;
 const SHARED = /\b(?:bases?|common|shared)\b/i;
 
 /** Checks where and when a change was deployed. One sound delivery is enough: the cause may be in any workload. */
-export function listDeliveryDoubts(blamed: Blamed, seen: AlertEvidence): Doubt[] {
+export function listDeliveryDoubts(blamed: BlamedChange, seen: AlertEvidence): Doubt[] {
   const deliveries = listDeliveries(blamed, seen);
   const applied = deliveries.flatMap(({ transition }) => transition?.path ?? []);
   const rival = applied.find((directory) => isParallel(blamed.path, directory));
@@ -49,7 +49,7 @@ export function listDeliveryDoubts(blamed: Blamed, seen: AlertEvidence): Doubt[]
 }
 
 /** Unlike a hash, a version can be in any repository. */
-function checkRepository(delivery: Delivery, blamed: Blamed, seen: AlertEvidence): Doubt | undefined {
+function checkRepository(delivery: Delivery, blamed: BlamedChange, seen: AlertEvidence): Doubt | undefined {
   const { step, workload } = delivery;
   const commits = listCommitsOf(blamed, seen);
   const names = step ? [step.was, step.is] : commits.flatMap(({ name }) => name ?? []);
@@ -68,7 +68,7 @@ function checkRepository(delivery: Delivery, blamed: Blamed, seen: AlertEvidence
 }
 
 /** A monorepo may tag only one of its components. */
-function checkTags(delivery: Delivery, blamed: Blamed, seen: AlertEvidence): Doubt | undefined {
+function checkTags(delivery: Delivery, blamed: BlamedChange, seen: AlertEvidence): Doubt | undefined {
   if (delivery.source !== 'rollout' || hasOwnTags(delivery, blamed, seen)) return undefined;
   const workloads = [
     ...listAlertWorkloads(seen),
@@ -82,7 +82,7 @@ function checkTags(delivery: Delivery, blamed: Blamed, seen: AlertEvidence): Dou
 }
 
 /** In a monorepo, the release of one component also contains commits to the others, but does not deploy them. */
-function checkComponent(delivery: Delivery, blamed: Blamed, seen: AlertEvidence): Doubt | undefined {
+function checkComponent(delivery: Delivery, blamed: BlamedChange, seen: AlertEvidence): Doubt | undefined {
   const { source, workload } = delivery;
   const directories = blamed.path.split('/').slice(0, -1);
   if (source !== 'rollout' || workload === undefined) return undefined;
@@ -108,11 +108,15 @@ function checkComponent(delivery: Delivery, blamed: Blamed, seen: AlertEvidence)
 }
 
 /** A shared base or a values file may be anywhere. */
-function checkPath({ transition }: Delivery, { path }: Blamed): Doubt | undefined {
+function checkPath({ transition }: Delivery, { path }: BlamedChange): Doubt | undefined {
   return isWithin(path, transition?.path ?? '.') ? undefined : { caveat: 'file outside the synced path' };
 }
 
-function checkTime({ source, transition, isUndone }: Delivery, _: Blamed, seen: AlertEvidence): Doubt | undefined {
+function checkTime(
+  { source, transition, isUndone }: Delivery,
+  _: BlamedChange,
+  seen: AlertEvidence,
+): Doubt | undefined {
   // The forge's deployment is the last before the alert, and the time of a rollback is checked separately.
   if (source === 'forge' || isUndone) return undefined;
   const at = transition?.startedAt ?? transition?.at;
@@ -124,11 +128,11 @@ function checkTime({ source, transition, isUndone }: Delivery, _: Blamed, seen: 
     : { objection: 'which was deployed after the alert began' };
 }
 
-function listCommitsOf({ repository }: Blamed, { codeRead }: Seen): ReturnType<typeof listCommits> {
+function listCommitsOf({ repository }: BlamedChange, { codeRead }: SeenChangesAndCode): ReturnType<typeof listCommits> {
   return codeRead.filter((read) => read.repository === repository).flatMap(listCommits);
 }
 
-function hasOwnTags({ step }: Delivery, blamed: Blamed, seen: Seen): boolean {
+function hasOwnTags({ step }: Delivery, blamed: BlamedChange, seen: SeenChangesAndCode): boolean {
   return listCommitsOf(blamed, seen).some(({ name = '' }) =>
     step?.images?.some((image) => isTagOf(name, image, step.is)),
   );

@@ -3,7 +3,7 @@ import type { CodeChange, CodeRead } from '#protocols/work/code-read.ts';
 import type { Syncs } from '../cluster/rollouts/rollout.ts';
 import { isNameOf, listCommits, type SeenChanges } from './seen-changes.ts';
 
-export type Seen = SeenChanges & { readonly codeRead: readonly CodeRead[] };
+export type SeenChangesAndCode = SeenChanges & { readonly codeRead: readonly CodeRead[] };
 /** A rollout or a sync. */
 type Transition = Syncs['applied'][number];
 
@@ -17,7 +17,7 @@ export interface Span {
 }
 
 /** Returns what the task listed between deployed commits, also as a part of a wider range. */
-export function listDeployedSpans({ codeRead, deployedCommits }: Seen): Span[] {
+export function listDeployedSpans({ codeRead, deployedCommits }: SeenChangesAndCode): Span[] {
   const lists = codeRead.filter(({ kind }) => kind === 'changes');
   return lists.flatMap(({ repository, from = '', to, changes = [], isPartial = false }) => {
     if (from !== to && deployedCommits.includes(from) && deployedCommits.includes(to))
@@ -30,7 +30,7 @@ export function listDeployedSpans({ codeRead, deployedCommits }: Seen): Span[] {
 }
 
 /** Returns what a rollout added and removed, in whichever direction the task compared its commits. */
-export function listSpansOf({ steps }: Transition, { codeRead }: Seen): Span[] {
+export function listSpansOf({ steps }: Transition, { codeRead }: SeenChangesAndCode): Span[] {
   const lists = codeRead.filter(({ kind }) => kind === 'changes');
   return [...Map.groupBy(lists, ({ repository }) => repository)].flatMap(([repository, reads]) => {
     const resolve = (name: string, images?: readonly string[]) =>
@@ -53,7 +53,7 @@ export function listSpansOf({ steps }: Transition, { codeRead }: Seen): Span[] {
  * Follows the order of the rollouts.
  * @returns the rollout that removed a change, `runs` if a workload last got it, or nothing if no rollout is known to have it
  */
-export function findFate({ head }: CodeChange, seen: Seen): Transition | 'runs' | undefined {
+export function findFate({ head }: CodeChange, seen: SeenChangesAndCode): Transition | 'runs' | undefined {
   const findLast = (rollouts: readonly Transition[]) =>
     rollouts.flatMap((rollout) => {
       if (rollout.reverted?.includes(head)) return [rollout];
@@ -71,7 +71,7 @@ export function findFate({ head }: CodeChange, seen: Seen): Transition | 'runs' 
   return findIn(Object.values(seen.workloads)) ?? findLast(seen.deployments) ?? findIn(syncs);
 }
 
-export interface Blamed {
+export interface BlamedChange {
   readonly repository: string;
   readonly change: CodeChange;
   /** A deployed commit that has the change. */
@@ -95,7 +95,7 @@ export function readWorkload(key: string): string | undefined {
 }
 
 /** Returns the rollouts and syncs that had a change, or else the best weaker evidence. Never empty. */
-export function listDeliveries({ repository, change, newCommit }: Blamed, seen: Seen): Delivery[] {
+export function listDeliveries({ repository, change, newCommit }: BlamedChange, seen: SeenChangesAndCode): Delivery[] {
   const codeRead = seen.codeRead.filter((read) => read.repository === repository);
   const list = (source: Delivery['source'], history: readonly Transition[], key = '{}') =>
     history.flatMap((transition) =>

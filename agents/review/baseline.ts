@@ -94,7 +94,7 @@ export function describeGap(scope: ReviewScope, cursor: Cursor, session?: Sessio
   };
 }
 
-interface Reading {
+interface BaselineProgress {
   readonly cursor: Cursor;
   /** Set if anything ended this review before its last page. */
   readonly stoppedBy?: IncompleteCause;
@@ -103,7 +103,7 @@ interface Reading {
 /** Returns what the next review can build on, if this one turns out to be partial. */
 export function describeProgress(
   scope: ReviewScope,
-  { cursor, stoppedBy }: Reading,
+  { cursor, stoppedBy }: BaselineProgress,
   { sincePartial }: SessionBaseline,
 ): ReviewProgress {
   const unread = listGapFiles(scope, cursor);

@@ -36,15 +36,15 @@ export interface Level {
   readonly ratios: Readonly<Record<string, number>>;
 }
 
-type Kept = Readonly<Record<string, number>>;
+type ReadBackCounts = Readonly<Record<string, number>>;
 
 interface VariantReport {
   /** By number of connections. */
   readonly connections: Readonly<Record<string, Level>>;
   /** Results of reading the data back after kill -9. */
-  readonly kept: Kept;
+  readonly kept: ReadBackCounts;
   /** The same for the two nodes with default settings. */
-  readonly keptByPair?: Kept;
+  readonly keptByPair?: ReadBackCounts;
 }
 
 export type IngestReport = Readonly<Partial<Record<Variant, VariantReport>>>;

@@ -7,12 +7,12 @@ import { median } from '../median.ts';
 import type { ReviewsReport } from '../reviews/report.ts';
 import type { Spending } from '../reviews/spending.ts';
 import { number, table } from './markdown.ts';
-import type { Kept } from './render.ts';
+import type { LatestReports } from './render.ts';
 
 type Row = readonly [what: string, result: string];
 
 /** Renders the README's table. Each figure also stands in docs/performance.md, with its method. */
-export function renderFigures({ reviews, ingest, agents, footprint }: Kept): string {
+export function renderFigures({ reviews, ingest, agents, footprint }: LatestReports): string {
   const rows = [
     ...(reviews ? costRows(reviews) : []),
     ...(agents ? [reviewRow(agents)] : []),
@@ -26,9 +26,13 @@ function costRows({ pulls, prAgent }: ReviewsReport): Row[] {
   const toCents = (all: readonly Spending[]) => number(median(all.map(({ inputCostUsd }) => inputCostUsd * 100)));
   const compared = prAgent ? `; PR-Agent takes ${toCents(prAgent.pulls)}` : '';
   const pushes = pulls.flatMap(({ push }) => push ?? []);
-  const ofPush: Row[] = pushes.length > 0 ? [['the same for a later push of four lines', `${toCents(pushes)} US cents`]] : [];
+  const ofPush: Row[] =
+    pushes.length > 0 ? [['the same for a later push of four lines', `${toCents(pushes)} US cents`]] : [];
   return [
-    [`model input of a review without tool calls, median of ${pulls.length} real pull requests`, `${toCents(pulls)} US cents${compared}`],
+    [
+      `model input of a review without tool calls, median of ${pulls.length} real pull requests`,
+      `${toCents(pulls)} US cents${compared}`,
+    ],
     ...ofPush,
   ];
 }

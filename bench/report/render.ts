@@ -30,7 +30,7 @@ import {
 import { reviewsSection } from './render-reviews.ts';
 
 /** The latest stored report of each case, with the machine that it was measured on. */
-export type Kept = { readonly [N in keyof Reports]?: Reports[N] & { readonly machine: Machine } };
+export type LatestReports = { readonly [N in keyof Reports]?: Reports[N] & { readonly machine: Machine } };
 
 const BEGIN = /(<!-- results: .* -->)/;
 const END = '<!-- end of results -->';
@@ -44,7 +44,7 @@ export function putResults(page: string, results: string): string {
 }
 
 /** Renders a section for each measured case that has text for the page. A machine that all cases share is named once, above all. */
-export function renderResults(kept: Kept, page: keyof Section): string {
+export function renderResults(kept: LatestReports, page: keyof Section): string {
   const section = <R extends { readonly machine: Machine }>(
     name: string,
     title: string,

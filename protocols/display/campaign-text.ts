@@ -5,9 +5,9 @@ import type { ProposalNote } from '../work/proposal.ts';
 
 /** Shared by the CLI, the dashboard and chat messages. Loads no schema. */
 
-type Stated = { readonly state: string } & Pick<CampaignRow, 'isUntested' | 'needsPerson' | 'isPaused'>;
+type CampaignStateFields = { readonly state: string } & Pick<CampaignRow, 'isUntested' | 'needsPerson' | 'isPaused'>;
 
-export function formatCampaignState({ state, isUntested, needsPerson, isPaused }: Stated): string {
+export function formatCampaignState({ state, isUntested, needsPerson, isPaused }: CampaignStateFields): string {
   if (isPaused) return 'paused';
   // In other states, the approval or the draft comes first, and the detail names the rest.
   if (needsPerson && ['issue', 'answered', 'merged'].includes(state)) return 'waiting for a person';

@@ -33,7 +33,7 @@ export interface PlacementReportParts extends ClusterViewParts {
 }
 
 /** Whether a node would get one kind of work of one general, on one forge. */
-interface Outlook extends Pick<Exclusion, 'work' | 'forge'> {
+interface WorkEligibility extends Pick<Exclusion, 'work' | 'forge'> {
   readonly general: string;
   readonly offering: Offering;
 }
@@ -128,7 +128,7 @@ export class PlacementReport {
     return listUsualWork(general, this.#view.describeGeneral(general));
   }
 
-  #listOutlooks(generals: readonly string[]): ReadonlyMap<PeerId, readonly Outlook[]> {
+  #listOutlooks(generals: readonly string[]): ReadonlyMap<PeerId, readonly WorkEligibility[]> {
     const outlooks = [...new Set(generals)].flatMap((general) =>
       this.#listUsualWork(general).flatMap((work) => this.#place(general, work)),
     );
@@ -136,7 +136,7 @@ export class PlacementReport {
   }
 
   /** Judges the nodes as for a task of this kind, on each forge. */
-  #place(general: string, work: UsualWork): Outlook[] {
+  #place(general: string, work: UsualWork): WorkEligibility[] {
     const needs: TaskNeeds['needs'] = WORK_NEEDS[work];
     const forges = needs.includes('forge') && this.#forges.length > 0 ? this.#forges : [GITHUB];
     const isAlert = work === 'investigation' || work === 'answer';
@@ -164,7 +164,7 @@ export class PlacementReport {
   }
 
   /** @param outlooks those of the node, for all its generals */
-  #describeReplica(general: string, outlooks: readonly Outlook[]): Partial<GeneralView['replicas'][number]> {
+  #describeReplica(general: string, outlooks: readonly WorkEligibility[]): Partial<GeneralView['replicas'][number]> {
     const own = outlooks.filter((each) => each.general === general);
     if (own[0] === undefined) return {};
     const offering = { ...own[0].offering, missing: undefined };
@@ -200,7 +200,7 @@ export class PlacementReport {
 }
 
 /** @param general only the exclusions that affect this one */
-function listExclusions(outlooks: readonly Outlook[], general?: string): Exclusion[] {
+function listExclusions(outlooks: readonly WorkEligibility[], general?: string): Exclusion[] {
   const byWork = Map.groupBy(outlooks, ({ work, forge }) => `${work} ${forge}`);
   return [...byWork.values()].flatMap((all) =>
     [...Map.groupBy(all, ({ offering }) => offering.missing)].flatMap(([missing, group]) => {

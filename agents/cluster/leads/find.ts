@@ -15,7 +15,7 @@ import { readKnownKinds } from './reading/known-kinds.ts';
 import { Logs } from './reading/logs.ts';
 import { readOtherKinds, type Scope } from './reading/other-kinds.ts';
 import type { Survey } from './reading/survey.ts';
-import { type Examined, Scene } from './scene.ts';
+import { type ExaminedWorkload, Scene } from './scene.ts';
 import { readCreation } from './workloads.ts';
 
 export interface Focus {
@@ -130,7 +130,7 @@ async function readWorkloads(
 }
 
 /** Returns the workloads that the leads are about, then those that they call. The named ones come early. */
-function listSuspects(scene: Scene, drafts: readonly Draft[]): Examined[] {
+function listSuspects(scene: Scene, drafts: readonly Draft[]): ExaminedWorkload[] {
   const byName = new Map(scene.workloads.map((each) => [formatSubject(each), each]));
   const blamed = drafts
     .flatMap(({ subject, affects = [] }) =>
@@ -142,7 +142,7 @@ function listSuspects(scene: Scene, drafts: readonly Draft[]): Examined[] {
 }
 
 /** By the time at which all their Pods were replaced. */
-function sortNewestFirst(workloads: readonly Examined[]): Examined[] {
+function sortNewestFirst(workloads: readonly ExaminedWorkload[]): ExaminedWorkload[] {
   return workloads.toSorted((a, b) => readCreation(b.pods.at(-1)) - readCreation(a.pods.at(-1)));
 }
 

@@ -9,7 +9,7 @@ import { type Related, readName, type Summary } from '../summaries/summary.ts';
 import { SUMMARIES } from '../summaries.ts';
 import type { Usage } from '../usage.ts';
 import { formatSubject, removeHash, type Subject, toSubject } from './draft.ts';
-import type { Other } from './reading/reduce.ts';
+import type { UnknownKindObject } from './reading/reduce.ts';
 
 /** The kinds whose meaning the checks know. All others are judged by their status alone. */
 export const KINDS = {
@@ -48,7 +48,7 @@ const POD_SUFFIX = /^(?:-[b-df-hj-np-tv-z\d]+){1,2}$/;
 export class Inventory {
   readonly now: number;
   /** By their subjects. */
-  readonly others = new Map<string, Other>();
+  readonly others = new Map<string, UnknownKindObject>();
   podUsage: Usage = { items: [] };
   nodeUsage: Usage = { items: [] };
   readonly #objects = new Map<Resource, Map<string, JsonObject[]>>();
@@ -78,7 +78,7 @@ export class Inventory {
     this.#evictions = this.list('events').filter(({ reason }) => reason === 'Evicted');
   }
 
-  addOthers(kind: ClusterKind, others: readonly Other[]): void {
+  addOthers(kind: ClusterKind, others: readonly UnknownKindObject[]): void {
     this.#otherKinds.add(formatKind(kind));
     for (const other of others) this.others.set(formatSubject(toSubject(other.kind, other)), other);
   }

@@ -14,7 +14,7 @@ import { findMainError, findTrouble, type PodLog, type Trouble } from './trouble
 import { findNamed, listWorkloads, type Workload } from './workloads.ts';
 
 /** A workload, and what is known of it. Rollouts are read only for a few. */
-export interface Examined extends Workload, Health {
+export interface ExaminedWorkload extends Workload, Health {
   readonly isNamed: boolean;
   readonly log?: PodLog;
   /** What its log says about its trouble, the most telling line first. */
@@ -27,13 +27,13 @@ export interface Examined extends Workload, Health {
 /** What the checks look at. They read nothing themselves. */
 export class Scene {
   readonly inventory: Inventory;
-  readonly workloads: readonly Examined[];
+  readonly workloads: readonly ExaminedWorkload[];
   /** Those of the alert or the question. */
   readonly names: readonly string[];
   readonly isWholeCluster: boolean;
   readonly #scope: Scope;
-  readonly #behind = new Map<JsonObject, Examined[]>();
-  readonly #callers = new Map<JsonObject, Examined[]>();
+  readonly #behind = new Map<JsonObject, ExaminedWorkload[]>();
+  readonly #callers = new Map<JsonObject, ExaminedWorkload[]>();
 
   /** @param logs by the subjects of the workloads */
   constructor(inventory: Inventory, scope: Scope, logs: ReadonlyMap<string, PodLog>) {
@@ -44,7 +44,7 @@ export class Scene {
     const named = new Set(findNamed(own, [...scope.names, ...this.#listReferredNames()]));
     const finder = new CallFinder(inventory.list('services'), found);
     const dns = inventory.find('services', DNS_NAMESPACE, DNS_SERVICE);
-    this.workloads = found.map((workload): Examined => {
+    this.workloads = found.map((workload): ExaminedWorkload => {
       const [health, log] = [assessHealth(workload, inventory), logs.get(formatSubject(workload))];
       const errors = listErrors(health, log, inventory.now);
       const trouble = findTrouble(health.fault, log, inventory.now);
@@ -85,16 +85,16 @@ export class Scene {
     return createValuePolicy(this.#scope.showValues, COMMON_KINDS[resource], namespace);
   }
 
-  listBehind(service: JsonObject): readonly Examined[] {
+  listBehind(service: JsonObject): readonly ExaminedWorkload[] {
     return this.#behind.get(service) ?? [];
   }
 
-  listCallers(service: JsonObject): readonly Examined[] {
+  listCallers(service: JsonObject): readonly ExaminedWorkload[] {
     return this.#callers.get(service) ?? [];
   }
 
   /** Adds the workloads that these call, directly or through others. */
-  addDependencies(start: readonly Examined[]): Examined[] {
+  addDependencies(start: readonly ExaminedWorkload[]): ExaminedWorkload[] {
     const found = new Set(start);
     for (const { calls } of found)
       for (const { service } of calls) for (const each of this.listBehind(service)) found.add(each);

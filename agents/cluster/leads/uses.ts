@@ -11,9 +11,9 @@ import { lookUpRoutes, type Route } from './checks/routes.ts';
 import { formatSubject, type Subject, toSubject } from './draft.ts';
 import { KINDS, type Resource, readNamespace } from './inventory.ts';
 import { listApplying } from './network-policies.ts';
-import { type Other, readWrites } from './reading/reduce.ts';
+import { readWrites, type UnknownKindObject } from './reading/reduce.ts';
 import { listReferences, refersTo } from './references.ts';
-import type { Examined, Scene } from './scene.ts';
+import type { ExaminedWorkload, Scene } from './scene.ts';
 import { formatLabels } from './workloads.ts';
 
 /** An object that a workload uses, calls or is reached through. */
@@ -21,7 +21,7 @@ export interface Use {
   readonly subject: Subject;
   readonly object: JsonObject;
   /** Set if it is one. */
-  readonly workload?: Examined;
+  readonly workload?: ExaminedWorkload;
   /** How many workloads lie between it and its user. */
   readonly distance?: number;
   /** `Deployment shop/web uses it` */
@@ -43,16 +43,18 @@ const SERVICE_MODES = ['sessionAffinity', 'internalTrafficPolicy', 'externalTraf
 const lookUpScalers = defineLookup<JsonObject>((all) =>
   all.map(({ spec }) => listReferences(spec).map(({ name }) => name)),
 );
-const lookUpReferring = defineLookup<Other>((all) => all.map(({ references }) => references.map(({ name }) => name)));
-const lookUpSelecting = defineSelectorLookup(({ selects }: Other) => selects);
+const lookUpReferring = defineLookup<UnknownKindObject>((all) =>
+  all.map(({ references }) => references.map(({ name }) => name)),
+);
+const lookUpSelecting = defineSelectorLookup(({ selects }: UnknownKindObject) => selects);
 
 /** Finds the objects whose change can affect a workload. */
 export class Uses {
   readonly #scene: Scene;
   readonly #routes: readonly Route[];
   /** Those that can apply to a workload, by namespace. */
-  readonly #others: ReadonlyMap<string, readonly Other[]>;
-  readonly #direct = new Map<Examined, Use[]>();
+  readonly #others: ReadonlyMap<string, readonly UnknownKindObject[]>;
+  readonly #direct = new Map<ExaminedWorkload, Use[]>();
   readonly #lastWrites = new Map<JsonObject, number>();
 
   constructor(scene: Scene, routes: readonly Route[]) {
@@ -69,7 +71,7 @@ export class Uses {
    * Includes what the workloads behind its calls use, and what its errors point to.
    * @param from the calls may lead to the whole namespace, so objects behind them count only if written since then
    */
-  listAll(workload: Examined, from: number): Use[] {
+  listAll(workload: ExaminedWorkload, from: number): Use[] {
     const { inventory } = this.#scene;
     const name = formatSubject(workload);
     const called = this.#scene.addDependencies([workload]).slice(1);
@@ -110,7 +112,7 @@ export class Uses {
   }
 
   /** Another caller can use up what a workload offers, or what that workload needs of a third. */
-  #listCallers(workload: Examined): Use[] {
+  #listCallers(workload: ExaminedWorkload): Use[] {
     const name = formatSubject(workload);
     const targets = [
       ...workload.services.map((service) => ({ service, how: `it calls ${name}` })),
@@ -130,7 +132,7 @@ export class Uses {
   }
 
   /** Some objects affect only the Pods that are created after their change, so the old ones go on working. */
-  #listAdmitting({ fault, failing, namespace, template, errors }: Examined): Use[] {
+  #listAdmitting({ fault, failing, namespace, template, errors }: ExaminedWorkload): Use[] {
     const { inventory } = this.#scene;
     const own = fault?.stage === 'create' ? inventory.find('namespaces', '', namespace) : undefined;
     const isAboutPort =
@@ -150,17 +152,17 @@ export class Uses {
     ];
   }
 
-  listDirect(workload: Examined): Use[] {
+  listDirect(workload: ExaminedWorkload): Use[] {
     return this.#direct.getOrInsertComputed(workload, () => this.#findDirect(workload));
   }
 
-  #findDirect(workload: Examined): Use[] {
+  #findDirect(workload: ExaminedWorkload): Use[] {
     const { inventory } = this.#scene;
     const { namespace, object, template, services } = workload;
     const name = formatSubject(workload);
     const isTarget = (each: JsonObject) =>
       listReferences(each.spec).some((reference) => refersTo(reference, namespace, workload));
-    const applies = ({ selects, references }: Other) =>
+    const applies = ({ selects, references }: UnknownKindObject) =>
       (selects !== undefined && selectObjects([template], { matchLabels: selects }).length > 0) ||
       references.some((reference) => reference.kind !== '' && refersTo(reference, namespace, workload));
     const routes = lookUpRoutes(this.#routes, services);

@@ -3,13 +3,13 @@ import type { JsonObject } from '#lib/json.ts';
 import { NameSchema } from '../arguments.ts';
 import { findCommit, isVersion, parseRepository } from '../commits.ts';
 import {
+  type ClusterReadContext,
   explainFailure,
   findKind,
   formatHeading,
   MAX_SYNCS,
   NO_COMMIT,
   parsePath,
-  type Reading,
   type SyncReport,
   toApplied,
 } from './gitops.ts';
@@ -31,7 +31,7 @@ interface Source {
 }
 
 /** Describes the syncs of the Application that manages a workload. Returns nothing if none does. */
-export async function describeArgo(workload: JsonObject, reading: Reading): Promise<SyncReport> {
+export async function describeArgo(workload: JsonObject, reading: ClusterReadContext): Promise<SyncReport> {
   const labels = readObject(workload, 'metadata.labels');
   const tracked = readObject(workload, 'metadata.annotations')['argocd.argoproj.io/tracking-id'];
   const certain = tracked ?? labels['argocd.argoproj.io/instance'];

@@ -5,7 +5,7 @@ import { NameSchema } from '../arguments.ts';
 import { formatManagers } from '../managers.ts';
 import { createValuePolicy } from '../withhold.ts';
 import { compareObjects } from './changes.ts';
-import { explainFailure, type Reading } from './gitops.ts';
+import { type ClusterReadContext, explainFailure } from './gitops.ts';
 
 const MAX_CONFIG_MAPS = 6;
 const MAX_CHANGED_KEYS = 10;
@@ -19,7 +19,7 @@ const SUFFIX = /-(?:[a-z0-9]{10}|v?\d+)$/;
 export async function describeConfigMaps(
   namespace: string,
   [template, before]: readonly (JsonObject | undefined)[],
-  { cluster, signal }: Reading,
+  { cluster, signal }: ClusterReadContext,
 ): Promise<string[]> {
   const names = listConfigMaps(template);
   const replaced = listConfigMaps(before).filter((name) => !names.includes(name));

@@ -4,6 +4,7 @@ import { joinParts } from '../../context/tools/node-tool.ts';
 import { NameSchema, NamespaceSchema } from '../arguments.ts';
 import { findCommit, isVersion, parseRepository } from '../commits.ts';
 import {
+  type ClusterReadContext,
   explainFailure,
   findKind,
   formatHeading,
@@ -11,7 +12,6 @@ import {
   MAX_SYNCS,
   NO_COMMIT,
   parsePath,
-  type Reading,
   type SyncReport,
   toApplied,
 } from './gitops.ts';
@@ -49,7 +49,7 @@ interface Reference {
 type Loaded = { readonly object?: JsonObject; readonly lines: readonly string[] };
 
 /** Describes what the Kustomization or HelmRelease that manages a workload has applied. Returns nothing if none does. */
-export async function describeFlux(workload: JsonObject, reading: Reading): Promise<SyncReport> {
+export async function describeFlux(workload: JsonObject, reading: ClusterReadContext): Promise<SyncReport> {
   const release = await load(findOwner(workload, 'HelmRelease'), reading);
   // The values of a release are in its own manifest, which a Kustomization applies.
   const kustomization = await load(findOwner(release.object ?? workload, 'Kustomization'), reading);
@@ -65,7 +65,7 @@ function findOwner(object: JsonObject, kind: 'Kustomization' | 'HelmRelease'): R
   return { kind, namespace: labels[`${group}/namespace`], name: labels[`${group}/name`] };
 }
 
-async function load(reference: Reference, reading: Reading): Promise<Loaded> {
+async function load(reference: Reference, reading: ClusterReadContext): Promise<Loaded> {
   const namespace = NamespaceSchema.safeParse(reference.namespace).data;
   const name = NameSchema.safeParse(reference.name).data;
   if (namespace === undefined || name === undefined) return { lines: [] };
@@ -80,7 +80,7 @@ async function load(reference: Reference, reading: Reading): Promise<Loaded> {
 }
 
 /** Buckets and Helm repositories have no commits. */
-async function describeSource(owner: JsonObject, path: string, reading: Reading) {
+async function describeSource(owner: JsonObject, path: string, reading: ClusterReadContext) {
   const { kind, name, namespace = readText(owner, 'metadata.namespace') } = readObject(owner, path);
   if (kind !== 'GitRepository' && kind !== 'OCIRepository') return { lines: [] };
   const { object, lines } = await load({ kind, namespace, name }, reading);
@@ -105,7 +105,7 @@ function parseRevision(revision: unknown): string | undefined {
   return /(?:^|\/|sha1:)([0-9a-f]{40})$/.exec(String(revision))?.[1];
 }
 
-async function describeKustomization(kustomization: JsonObject, reading: Reading): Promise<SyncReport> {
+async function describeKustomization(kustomization: JsonObject, reading: ClusterReadContext): Promise<SyncReport> {
   const { repository, fetched, lines: source } = await describeSource(kustomization, 'spec.sourceRef', reading);
   const steps = listSteps(readObject(kustomization, 'status'));
   const path = parsePath(readText(kustomization, 'spec.path'));
@@ -162,7 +162,7 @@ function listHistory(status: JsonObject): Step[] {
   });
 }
 
-async function describeRelease(release: JsonObject, reading: Reading): Promise<SyncReport> {
+async function describeRelease(release: JsonObject, reading: ClusterReadContext): Promise<SyncReport> {
   const path = readText(release, 'spec.chartRef.name') ? 'spec.chartRef' : 'spec.chart.spec.sourceRef';
   const { repository, fetched, lines: source } = await describeSource(release, path, reading);
   // The version of a chart from git may end with its commit, but that of an OCI chart with its digest.

@@ -12,7 +12,7 @@ import type { Syncs } from './rollout.ts';
  * versions, repositories, paths, times and what `kube_list` shows.
  */
 
-export interface Reading {
+export interface ClusterReadContext {
   readonly cluster: ClusterReader;
   readonly signal: AbortSignal;
 }
@@ -48,7 +48,10 @@ export function parsePath(text: string): string | undefined {
 export const MAX_SYNCS = 5;
 
 /** Returns undefined if the cluster does not have the kind. */
-export async function findKind(name: string, { cluster, signal }: Reading): Promise<ClusterKind | undefined> {
+export async function findKind(
+  name: string,
+  { cluster, signal }: ClusterReadContext,
+): Promise<ClusterKind | undefined> {
   const { kinds, unavailableGroups } = await cluster.discover(CACHE_MS, signal);
   const kind = kinds.find((each) => formatKind(each) === name);
   const group = name.slice(name.indexOf('.') + 1);

@@ -3,7 +3,7 @@ import type { JsonObject } from '#lib/json.ts';
 import { hasCode } from '#protocols/errors.ts';
 import { type ClusterKind, COMMON_KINDS } from '#roles/ports/node-tools.ts';
 import { formatSelector } from '../selectors.ts';
-import { explainFailure, type Reading } from './gitops.ts';
+import { type ClusterReadContext, explainFailure } from './gitops.ts';
 import { getRevisionKind, type Revision, toRevisions, type WorkloadKind } from './revisions.ts';
 
 export const ARGO_ROLLOUTS: ClusterKind = {
@@ -14,7 +14,7 @@ export const ARGO_ROLLOUTS: ClusterKind = {
   isNamespaced: true,
 };
 
-interface Place {
+interface NamespacedName {
   readonly namespace: string;
   readonly name: string;
 }
@@ -32,8 +32,8 @@ export interface LoadedWorkload {
 /** Without a kind, tries a Deployment and then an Argo Rollout: the names of their Pods look the same. */
 export async function loadWorkload(
   given: WorkloadKind | undefined,
-  place: Place,
-  reading: Reading,
+  place: NamespacedName,
+  reading: ClusterReadContext,
 ): Promise<LoadedWorkload> {
   if (given === 'rollouts') return loadArgoRollout(place, reading);
   const { cluster, signal } = reading;
@@ -57,7 +57,10 @@ export async function loadWorkload(
 }
 
 /** The default role cannot read a Rollout, but its ReplicaSets are enough. */
-async function loadArgoRollout({ namespace, name }: Place, { cluster, signal }: Reading): Promise<LoadedWorkload> {
+async function loadArgoRollout(
+  { namespace, name }: NamespacedName,
+  { cluster, signal }: ClusterReadContext,
+): Promise<LoadedWorkload> {
   const { items, cut } = await cluster.list({ resource: 'replicasets', namespace }, signal);
   const owned = selectOwned(items, (owner) => owner.kind === 'Rollout' && owner.name === name);
   const found = { kind: ARGO_ROLLOUTS, history: toRevisions('rollouts', owned), cut };

@@ -10,12 +10,12 @@ export const ZERO_WIDTH_SPACE = '\u200b';
  * - `plain`: prose of a commit message or a title.
  * - `commit`: all text that may become a commit message, where a forge ignores backticks.
  */
-type Place = 'markdown' | 'plain' | 'commit';
+type TextKind = 'markdown' | 'plain' | 'commit';
 
 interface ActiveSyntax {
   /** Ends where the space is inserted. */
   readonly pattern: RegExp;
-  readonly places: readonly Place[];
+  readonly places: readonly TextKind[];
 }
 
 /** The words of GitHub and Gitea that close or reopen an issue. */
@@ -61,7 +61,7 @@ const ACTIVE_SYNTAX: readonly ActiveSyntax[] = [
 ];
 
 /** Defuses what is active in a place. A URL in prose stays unchanged. */
-export function defuse(text: string, place: Place): string {
+export function defuse(text: string, place: TextKind): string {
   let result = text;
   for (const { pattern, places } of ACTIVE_SYNTAX) {
     if (!places.includes(place)) continue;

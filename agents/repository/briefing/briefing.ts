@@ -54,7 +54,7 @@ export interface Briefing {
   readonly callerPlaces: readonly CodePlace[];
 }
 
-type Fetched = Pick<Briefing, 'documents' | 'caveats' | 'requests' | 'widened' | 'callees' | 'callerPlaces'>;
+type FetchedContext = Pick<Briefing, 'documents' | 'caveats' | 'requests' | 'widened' | 'callees' | 'callerPlaces'>;
 
 const HEADING =
   'Unchanged lines at the head commit that reference what the change touches, calls first. Check that they still work. They were found by name and imports: some may mean another symbol, and calls on objects of unknown type may be missing.';
@@ -80,7 +80,7 @@ export const MAX_BRIEFING_CHARS = 30_000;
 const MAX_CACHED = 16;
 /** Of the widened patches of all cached briefings. A larger briefing is cached alone. */
 const MAX_CACHED_CHARS = 8 * 2 ** 20;
-const CACHES = new WeakMap<SealedForge, LRUCache<string, Promise<Fetched>>>();
+const CACHES = new WeakMap<SealedForge, LRUCache<string, Promise<FetchedContext>>>();
 
 /**
  * Reads the forge and the repository once for all generals and turns of one event.
@@ -154,7 +154,7 @@ async function fetchOnce(
   changed: readonly string[],
   step: StepContext,
   forge: GatedForge,
-): Promise<Fetched> {
+): Promise<FetchedContext> {
   const { task, toolContext } = step;
   // Each step has its own gate.
   const owner = step.parts.forge ?? forge;
@@ -190,7 +190,7 @@ async function fetchAll(
   }: ReviewScope & { readonly changed: readonly string[]; readonly recorded?: RecordedStatements },
   step: StepContext,
   forge: GatedForge,
-): Promise<Fetched> {
+): Promise<FetchedContext> {
   const { task, toolContext, parts } = step;
   const { title = '', body = '' } = task.event.data.pullRequest ?? task.event.data.issue ?? {};
   const pull = toIssueRef(toolContext);

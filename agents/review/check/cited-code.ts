@@ -2,7 +2,7 @@ import { splitLines } from '#roles/text/diff/hunks.ts';
 import { detectLanguage, findEnd, parseDefinition } from '../../repository/code/definitions.ts';
 import type { Remark } from '../remarks/remarks.ts';
 import { listCitations, listCodeNames, listFileNames } from './mentions.ts';
-import { type EvidenceSource, type Place, readVersion } from './source.ts';
+import { type EvidenceSource, type LinesAtCommit, readVersion } from './source.ts';
 
 /** The check reads only this much of a finding's detail. */
 export const MAX_FINDING_CHARS = 1_500;
@@ -16,7 +16,7 @@ export function getFindingText({ title, detail }: Remark): string {
 }
 
 /** Returns the lines that findings cite, and then the definitions that they name. Each gets one before any gets a second. */
-export async function locateCitedCode(remarks: readonly Remark[], source: EvidenceSource): Promise<Place[]> {
+export async function locateCitedCode(remarks: readonly Remark[], source: EvidenceSource): Promise<LinesAtCommit[]> {
   const collect = async (locate: typeof locateCitations) =>
     (await Promise.all(remarks.map((each) => locate(each, source))))
       .flatMap((places) => places.map((place, turn) => ({ place, turn })))
@@ -26,11 +26,11 @@ export async function locateCitedCode(remarks: readonly Remark[], source: Eviden
   return [...new Map(all.map((place) => [JSON.stringify(place), place])).values()];
 }
 
-async function locateCitations(remark: Remark, source: EvidenceSource): Promise<Place[]> {
+async function locateCitations(remark: Remark, source: EvidenceSource): Promise<LinesAtCommit[]> {
   const { head } = remark;
   const text = getFindingText(remark);
   const own = await resolvePaths(remark.path === undefined ? [] : [remark.path], source);
-  const places: Place[] = [];
+  const places: LinesAtCommit[] = [];
   for (const citation of listCitations(text)) {
     const from = citation.from - CITED_CONTEXT_LINES;
     const to = Math.min(Math.max(citation.from, citation.to) + CITED_CONTEXT_LINES, from + MAX_CITED_LINES - 1);
@@ -49,11 +49,11 @@ export async function listFindingPaths(remark: Remark, source: EvidenceSource): 
   return new Set([...own, ...named.slice(0, MAX_NAMED_FILES)]);
 }
 
-async function locateNamedDefinitions(remark: Remark, source: EvidenceSource): Promise<Place[]> {
+async function locateNamedDefinitions(remark: Remark, source: EvidenceSource): Promise<LinesAtCommit[]> {
   const { head } = remark;
   const names = listCodeNames(getFindingText(remark));
   if (names.size === 0) return [];
-  const places: Place[] = [];
+  const places: LinesAtCommit[] = [];
   for (const path of await listFindingPaths(remark, source)) {
     const lines = splitLines((await readVersion({ path, head }, source)) ?? '');
     places.push(...locateDefinitions(path, lines, names).map((range) => ({ path, head, ...range })));

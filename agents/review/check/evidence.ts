@@ -6,7 +6,7 @@ import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import type { Remark } from '../remarks/remarks.ts';
 import { locateCitedCode, MAX_FINDING_CHARS } from './cited-code.ts';
 import { type Search, selectSearches } from './searches.ts';
-import { type EvidenceSource, findChange, type Place, readShownLines, toVersionKey } from './source.ts';
+import { type EvidenceSource, findChange, type LinesAtCommit, readShownLines, toVersionKey } from './source.ts';
 import { type Support, selectSupport } from './supporting-code.ts';
 
 export interface EvidenceInput {
@@ -90,7 +90,11 @@ function describeRemark({ id, isWish, severity, title, detail, path, line }: Rem
 }
 
 /** A model may give any path as a finding's location, so only changed files are read. */
-function locateRemark({ path, head, line, fix }: Remark, contextLines: number, { files }: EvidenceSource): Place[] {
+function locateRemark(
+  { path, head, line, fix }: Remark,
+  contextLines: number,
+  { files }: EvidenceSource,
+): LinesAtCommit[] {
   const file = files.find((each) => each.path === path);
   if (file === undefined) return [];
   const at = line ?? parseDiffLines(file.patch ?? '').find((row) => row.line !== undefined)?.line ?? 1;
@@ -98,7 +102,7 @@ function locateRemark({ path, head, line, fix }: Remark, contextLines: number, {
 }
 
 /** @param places in one version of one file */
-async function formatFile(places: readonly Place[], source: EvidenceSource): Promise<string> {
+async function formatFile(places: readonly LinesAtCommit[], source: EvidenceSource): Promise<string> {
   const [{ path, head, isBase } = { path: '', head: '', isBase: undefined }] = places;
   const clean = (text: string) => source.redact(cleanPlain(text).value);
   const file = isBase ? undefined : findChange({ path, head }, source);

@@ -3,14 +3,14 @@ import { findEnd } from '../../repository/code/definitions.ts';
 import type { Remark } from '../remarks/remarks.ts';
 import { getFindingText, listFindingPaths } from './cited-code.ts';
 import { listCodeNames, listPossibleNames } from './mentions.ts';
-import { type EvidenceSource, type Place, readShownLines } from './source.ts';
+import { type EvidenceSource, type LinesAtCommit, readShownLines } from './source.ts';
 
 /** All lines of a file that have a name, or all its imports. Unlike an excerpt, it can show that something is absent. */
 export interface Search {
   readonly remark: string;
   /** The result, as the model reads it. */
   readonly summary: string;
-  readonly places: readonly Place[];
+  readonly places: readonly LinesAtCommit[];
   readonly chars: number;
   readonly rank: number;
 }

@@ -18,11 +18,11 @@ export interface EvidenceSource {
 }
 
 /** Lines of a file at a commit. The range may exceed the file. */
-export interface Place extends CodePlace {
+export interface LinesAtCommit extends CodePlace {
   readonly head: string;
 }
 
-type FileVersion = Pick<Place, 'path' | 'head' | 'isBase'>;
+type FileVersion = Pick<LinesAtCommit, 'path' | 'head' | 'isBase'>;
 
 export function toVersionKey({ path, head, isBase }: FileVersion): string {
   return `${head} ${isBase === true} ${path}`;

@@ -9,12 +9,12 @@ import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import { isFoundIn, type Remark, type Review } from '../remarks/remarks.ts';
 import { getFindingText, locateDefinitions, resolvePaths } from './cited-code.ts';
 import { listCodeNames, listFileNames, listWords } from './mentions.ts';
-import { type EvidenceSource, findChange, type Place, readVersion, toVersionKey } from './source.ts';
+import { type EvidenceSource, findChange, type LinesAtCommit, readVersion, toVersionKey } from './source.ts';
 
 /** Code that a reviewer read, and on which one of its findings may rely. */
 export interface Support {
   readonly remark: string;
-  readonly place: Place;
+  readonly place: LinesAtCommit;
   readonly chars: number;
   /** Higher: the finding more likely relies on it. */
   readonly score: number;
@@ -80,14 +80,19 @@ export async function rankSupport(
 }
 
 /** Returns the best places that fit, except for those that `shown` contains. */
-export function selectSupport(ranked: readonly Support[], shown: readonly Place[], maxChars: number): Place[] {
-  const selected: Place[] = [];
+export function selectSupport(
+  ranked: readonly Support[],
+  shown: readonly LinesAtCommit[],
+  maxChars: number,
+): LinesAtCommit[] {
+  const selected: LinesAtCommit[] = [];
   const files = new Set<string>();
   let remaining = maxChars;
   for (const { place, chars } of ranked) {
     const key = toVersionKey(place);
     if (chars > remaining || (files.size >= MAX_SUPPORT_FILES && !files.has(key))) continue;
-    const contains = (each: Place) => each.from <= place.from && place.to <= each.to && toVersionKey(each) === key;
+    const contains = (each: LinesAtCommit) =>
+      each.from <= place.from && place.to <= each.to && toVersionKey(each) === key;
     if (shown.some(contains) || selected.some(contains)) continue;
     selected.push(place);
     files.add(key);
@@ -154,7 +159,7 @@ async function listShownPlaces(remark: Remark, clues: Clues, reviews: readonly R
     (each) => (each.note.head === head && isFoundIn(each, remark) && each.note.shown) || [],
   );
   if (shown.length === 0) return [];
-  const locate = ({ isBase, ...place }: CodePlace): Place => {
+  const locate = ({ isBase, ...place }: CodePlace): LinesAtCommit => {
     const renamed =
       isBase && source.files.find((file) => file.status === 'renamed' && file.previousPath === place.path);
     const atHead = { ...place, path: renamed ? renamed.path : place.path, head };
@@ -162,7 +167,7 @@ async function listShownPlaces(remark: Remark, clues: Clues, reviews: readonly R
     return isBase && (head !== source.head || findChange(atHead, source)) ? { ...atHead, isBase } : atHead;
   };
   const readable = new Set(await source.listPaths());
-  const isNamed = ({ path }: Place) => Number(clues.paths.includes(path));
+  const isNamed = ({ path }: LinesAtCommit) => Number(clues.paths.includes(path));
   const reads = shown
     .flatMap(({ fetched }) => fetched)
     .map((each) => ({ place: locate(each), isShortRead: each.to - each.from < PASSAGE_LINES }));
@@ -172,7 +177,7 @@ async function listShownPlaces(remark: Remark, clues: Clues, reviews: readonly R
     .sort((a, b) => isNamed(b.place) - isNamed(a.place));
 }
 
-function splitPlace(place: Place, lines: readonly string[]): Passage[] {
+function splitPlace(place: LinesAtCommit, lines: readonly string[]): Passage[] {
   const last = Math.min(place.to, lines.length);
   const passages: Passage[] = [];
   for (let from = place.from; from <= last; from += PASSAGE_LINES) {
@@ -181,7 +186,7 @@ function splitPlace(place: Place, lines: readonly string[]): Passage[] {
   return passages;
 }
 
-function toPassage(place: Place, lines: readonly string[]): Passage {
+function toPassage(place: LinesAtCommit, lines: readonly string[]): Passage {
   const rows = lines.slice(place.from - 1, place.to);
   const language = detectLanguage(place.path);
   return { place, ...measure(rows), defines: language && parseDefinition(rows[0] ?? '', language)?.name };

@@ -48,7 +48,7 @@ const OTHER_FIELDS =
 const WHOLE_FUNCTIONS =
   'A file marked "whole functions" has every changed function in full, as it is at the head commit: do not read these functions again. In other files, a gap in the line numbers is omitted code.';
 
-interface Room {
+interface ChangeTokenBudget {
   readonly tokens: number;
   /** What may be used to avoid another batch, and for the functions around the hunks. */
   readonly mostTokens: number;
@@ -70,7 +70,7 @@ export interface PresentedChange {
 export async function presentChange(
   scope: NarrowedScope,
   transcript: AnalysisState,
-  { tokens, mostTokens, canWrite }: Room,
+  { tokens, mostTokens, canWrite }: ChangeTokenBudget,
   step: StepContext,
 ): Promise<PresentedChange> {
   const { redact } = step.toolContext;

@@ -12,14 +12,14 @@ import { isSameProblem } from '../remarks/same-problem.ts';
 import { getSubjectNumber, getSubjectRepository } from '../tables/pulls.ts';
 import { isWorse } from './dismissed.ts';
 
-type Located = Pick<Remark, 'id' | 'head' | 'path' | 'line' | 'severity' | 'isWish' | 'title' | 'detail'>;
+type LocatedFinding = Pick<Remark, 'id' | 'head' | 'path' | 'line' | 'severity' | 'isWish' | 'title' | 'detail'>;
 
 /** Each pull request whose records have expired costs requests to the forge. */
 const MAX_DISMISSING_PULLS = 30;
 
 /** Returns the dismissals on other pull requests of the repository that cover these remarks, whose code is unchanged. */
 export async function findCarriedDismissals(
-  remarks: readonly Located[],
+  remarks: readonly LocatedFinding[],
   read: ReadFile,
   step: StepContext,
 ): Promise<CarriedDismissal[]> {
@@ -38,7 +38,10 @@ export async function findCarriedDismissals(
 }
 
 /** Uses the counted outcomes, which outlive the records. They name no file, but its language. */
-async function listDismissingPulls(remarks: readonly Located[], { task, parts }: StepContext): Promise<string[]> {
+async function listDismissingPulls(
+  remarks: readonly LocatedFinding[],
+  { task, parts }: StepContext,
+): Promise<string[]> {
   const own = task.event.subject;
   const languages = new Set(remarks.flatMap(({ path }) => (path ? (detectLanguage(path) ?? '') : [])));
   if (languages.size === 0) return [];
@@ -66,7 +69,7 @@ async function loadDismissedRemarks(subject: string, step: StepContext): Promise
 }
 
 /** A remark without a line is about its whole file. A file that cannot be read counts as changed. */
-async function isCoveredBy(source: Located, remark: Located, read: ReadFile): Promise<boolean> {
+async function isCoveredBy(source: LocatedFinding, remark: LocatedFinding, read: ReadFile): Promise<boolean> {
   const { path, line } = source;
   if (path === undefined || path !== remark.path || isWorse(remark, source) || !isSameProblem(source, remark))
     return false;

@@ -71,7 +71,7 @@ interface Round {
 }
 
 /** Why an event is written. */
-interface Occasion extends Pick<Repeat, 'isResumed'> {
+interface EventCause extends Pick<Repeat, 'isResumed'> {
   readonly row: Row<'pulls'> | undefined;
   readonly isFirst?: boolean;
   readonly task?: RetriedTask;
@@ -288,7 +288,7 @@ export class RepositoryReconciler {
   async #append(
     id: EventId,
     { name, payload }: Webhook,
-    { row, isFirst, isResumed, task }: Occasion,
+    { row, isFirst, isResumed, task }: EventCause,
     { feed, repository }: Round,
   ): Promise<void> {
     const { journal, tables, runtime } = this.#parts;

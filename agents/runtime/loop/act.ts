@@ -28,7 +28,7 @@ export interface CallResult extends ToolResult {
   readonly call: ToolCall;
 }
 
-interface Acted<S> {
+interface ToolCallsOutcome<S> {
   readonly transcript: S;
   readonly actions: readonly AuditedAction[];
   readonly results: readonly CallResult[];
@@ -44,7 +44,7 @@ export async function act<S extends Transcript>(
   before: S,
   tools: Toolbox,
   { task, parts: { runtime } }: StepContext,
-): Promise<Acted<S> | Wait> {
+): Promise<ToolCallsOutcome<S> | Wait> {
   const transcript = resumeTranscript(before, runtime.wall());
   const calls = listPendingCalls(transcript);
   const results = new TurnResults(transcript.turns, transcript.room);

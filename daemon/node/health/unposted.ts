@@ -17,12 +17,12 @@ export function findOwnUnposted(parts: HealthParts): Unposted[] {
   ]);
 }
 
-type Handled = { readonly kind: string; readonly tasks: readonly { readonly general: string }[] };
+type EventWithTasks = { readonly kind: string; readonly tasks: readonly { readonly general: string }[] };
 
 /** Returns what the generals of these events of a subject may not post there, if there is anything. */
 export function explainUnposted(
   subject: string,
-  events: readonly Handled[],
+  events: readonly EventWithTasks[],
   parts: HealthParts,
 ): Unposted[] | undefined {
   const routes = events.map(({ kind, tasks }) => ({ match: { kind }, generals: tasks.map(({ general }) => general) }));

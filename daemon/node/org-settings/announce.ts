@@ -6,11 +6,11 @@ import { announceCard } from '../announce-card.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
-import { type Announced, selectAnnounced } from './org-settings.ts';
+import { type OrgCardFields, selectAnnounced } from './org-settings.ts';
 import { hasUnappliedFiles } from './unapplied.ts';
 
 /** Changes what this node announces. Only orchestrators announce anything. */
-export async function announce(changes: Announced, core: Core): Promise<void> {
+export async function announce(changes: OrgCardFields, core: Core): Promise<void> {
   const before = selectAnnounced(core.card);
   const after = selectAnnounced(core.card.roles.includes('orchestrator') ? { ...before, ...changes } : {});
   if (isDeepStrictEqual(before, after)) return;

@@ -18,10 +18,10 @@ import type { LoadedSettings } from '../config/load.ts';
 import { inheritSettings, type SettingsInForce } from './inherit.ts';
 
 /** The fields of a card that say what the organisation has decided. */
-export type Announced = Pick<NodeCard, 'reviewDefaults' | 'settings' | 'unapplied'>;
+export type OrgCardFields = Pick<NodeCard, 'reviewDefaults' | 'settings' | 'unapplied'>;
 
 /** Returns the fields that a node keeps from its last card until it has started, so that a restart lifts nothing. */
-export function selectAnnounced({ reviewDefaults, settings, unapplied }: Announced = {}): Announced {
+export function selectAnnounced({ reviewDefaults, settings, unapplied }: OrgCardFields = {}): OrgCardFields {
   return { reviewDefaults, settings, unapplied };
 }
 

@@ -2,7 +2,7 @@ import { isBuiltin } from 'node:module';
 import { findFileCycles, findFolderCycles } from './find-cycles.ts';
 import type { SourceFile } from './read-source.ts';
 import { resolveImport } from './resolve-import.ts';
-import { type LayerRules, OWN, type Room } from './rules.ts';
+import { type ImportRule, type LayerRules, OWN } from './rules.ts';
 
 export const BreachKind = {
   roomless: 'lies in no room of scripts/check/layers/rules.ts',
@@ -68,7 +68,7 @@ function checkForgeWords({ file, imports, literals }: SourceFile, { forgeWords }
     .map(({ text, line }) => ({ kind: 'forge', file, line, what: text }));
 }
 
-function checkImports({ file, imports }: SourceFile, room: Room, rules: LayerRules): Breach[] {
+function checkImports({ file, imports }: SourceFile, room: ImportRule, rules: LayerRules): Breach[] {
   return imports.flatMap(({ specifier, line }) => {
     const kind = specifier === undefined ? judgeComputed(file, rules) : judgeImport(file, specifier, room, rules);
     return kind === undefined ? [] : [{ kind, file, line, what: specifier ?? 'import(…)' }];
@@ -88,7 +88,7 @@ function judgeComputed(file: string, rules: LayerRules): Breach['kind'] | undefi
   return rules.computed.includes(file) ? undefined : 'computed';
 }
 
-function judgeImport(file: string, specifier: string, room: Room, rules: LayerRules): Breach['kind'] | undefined {
+function judgeImport(file: string, specifier: string, room: ImportRule, rules: LayerRules): Breach['kind'] | undefined {
   const target = resolveImport(file, specifier);
   if (target !== undefined) {
     if (!isUnder(target, rules.common) && !mayImport(file, target, room)) return 'direction';
@@ -103,7 +103,7 @@ function judgeImport(file: string, specifier: string, room: Room, rules: LayerRu
   return isUnder(file, homes) ? undefined : 'home';
 }
 
-function mayImport(file: string, target: string, room: Room): boolean {
+function mayImport(file: string, target: string, room: ImportRule): boolean {
   const own = startOf(room.path, file) ?? file;
   const allowed = room.imports.map((path) => (path === OWN ? own : path));
   const isOwn = room.imports.includes(OWN) && target.startsWith(own);

@@ -2,7 +2,7 @@ import { CAPABILITIES } from '../../../daemon/node/agents.ts';
 import { ERRORS } from '../../../protocols/errors.ts';
 
 /** Which files may import which. A file belongs to the first room that matches, so more specific rooms come first. */
-export interface Room {
+export interface ImportRule {
   /** Prefix of a path; `*` stands for one name. */
   readonly path: string;
   /** Prefixes of the paths that the room's files may import; `OWN` is the room itself, with `*` filled in. */
@@ -20,7 +20,7 @@ interface Restriction {
 }
 
 export interface LayerRules {
-  readonly rooms: readonly Room[];
+  readonly rooms: readonly ImportRule[];
   /** The top-level directories of the source. Others import them by the names that `imports` in package.json gives. */
   readonly layers: readonly string[];
   /** Prefixes of the paths that every room may import. */
@@ -99,7 +99,7 @@ const DEV = [
 ];
 
 /** A part of the command line that may import more than the others. */
-const command = (path: string, more: readonly string[]): Room => ({
+const command = (path: string, more: readonly string[]): ImportRule => ({
   path: `daemon/commands/cli/${path}`,
   imports: [...COMMAND, ...more],
 });

@@ -9,7 +9,7 @@ import { type GoModule, goPrograms } from '../go-programs.ts';
 import { HUB_ADDRESS, headscaleFiles, SERVER_URL } from './headscale-files.ts';
 
 /** A network namespace, with a directory for the files of its programs. */
-interface Place {
+interface NetworkNamespace {
   readonly name: string;
   readonly dir: string;
   /** File in /run/netns. */
@@ -17,7 +17,7 @@ interface Place {
 }
 
 /** A machine of the tailnet: a network namespace with a tailscaled of its own. */
-export interface Machine extends Place {
+export interface Machine extends NetworkNamespace {
   readonly number: number;
   /** Socket of its tailscaled. */
   readonly socket: string;
@@ -54,7 +54,7 @@ export function listLoginFlags({ number }: Machine): string[] {
 
 /** A Headscale server and its machines, in local network namespaces without external connectivity. */
 export class Tailnet {
-  readonly hub: Place;
+  readonly hub: NetworkNamespace;
   readonly #programs: string;
 
   /** @param purpose name of an additional tailnet, for a test that has its own */
@@ -221,7 +221,7 @@ export class Tailnet {
   }
 
   /** @param probe succeeds once it returns a truthy value without throwing */
-  async #until(what: string, place: Place, log: string, probe: () => unknown): Promise<void> {
+  async #until(what: string, place: NetworkNamespace, log: string, probe: () => unknown): Promise<void> {
     const end = Date.now() + STARTUP_TIMEOUT_MS;
     let cause: unknown;
     while (Date.now() < end) {
@@ -238,12 +238,12 @@ export class Tailnet {
   }
 }
 
-function placeOf(name: string, dir: string): Place {
+function placeOf(name: string, dir: string): NetworkNamespace {
   return { name, dir, network: `/run/netns/${name}` };
 }
 
 /** Returns a function that runs `ip` in the new namespace. */
-function addNetwork({ name }: Place): (...args: readonly string[]) => void {
+function addNetwork({ name }: NetworkNamespace): (...args: readonly string[]) => void {
   runProgram('ip', ['netns', 'add', name]);
   const ip = (...args: readonly string[]) => void runProgram('ip', ['-netns', name, ...args]);
   ip('link', 'set', 'lo', 'up');

@@ -4,7 +4,7 @@ import { SERVER_ERROR } from '../../logs/last-errors.ts';
 import { formatSome } from '../../render.ts';
 import { type Draft, formatSubject } from '../draft.ts';
 import { formatAge } from '../format-age.ts';
-import type { Examined, Scene } from '../scene.ts';
+import type { ExaminedWorkload, Scene } from '../scene.ts';
 import { findMainError, type Trouble } from '../trouble.ts';
 import { Uses } from '../uses.ts';
 import { type Change, findChange } from './find-change.ts';
@@ -58,7 +58,7 @@ export function checkChanges(scene: Scene, found: readonly Draft[]): Draft[] {
 }
 
 function listCauses(
-  workload: Examined,
+  workload: ExaminedWorkload,
   trouble: Trouble,
   isExplained: boolean,
   uses: Uses,
@@ -105,13 +105,13 @@ function listCauses(
 }
 
 /** The log of a new Pod does not show whether the old one had the same errors, so requests or calls must fail. */
-function isWorse({ fault, log, calls, errors }: Examined, now: number): boolean {
+function isWorse({ fault, log, calls, errors }: ExaminedWorkload, now: number): boolean {
   if (fault !== undefined || findMainError(log, now)?.onset === 'new') return true;
   return calls.some(({ error }) => error !== undefined) || errors.some((line) => SERVER_ERROR.test(line));
 }
 
 /** A wrong route or setting often fails no Pod, and logs nothing. */
-function listRecent(workload: Examined, uses: Uses, now: number): Candidate[] {
+function listRecent(workload: ExaminedWorkload, uses: Uses, now: number): Candidate[] {
   return uses.listDirect(workload).flatMap((use): Candidate | [] => {
     const change = findChange(use, workload, now - LISTED_MS, Infinity);
     if (change === undefined) return [];

@@ -5,7 +5,7 @@ import { formatWrite, type Write } from '../../managers.ts';
 import { listConfigMaps } from '../../rollouts/config-maps.ts';
 import { formatSubject } from '../draft.ts';
 import { readWrites } from '../reading/reduce.ts';
-import type { Examined } from '../scene.ts';
+import type { ExaminedWorkload } from '../scene.ts';
 import type { Use } from '../uses.ts';
 import { readCreation } from '../workloads.ts';
 import { describeDifferences, describeHold } from './revisions.ts';
@@ -27,7 +27,7 @@ export interface Change extends Use {
 }
 
 /** Returns the last change of an object in a period that is no part of the installation of its user. */
-export function findChange(use: Use, user: Examined, from: number, to: number): Change | undefined {
+export function findChange(use: Use, user: ExaminedWorkload, from: number, to: number): Change | undefined {
   const installed = readCreation(user.object ?? user.pods.at(-1));
   const isInPeriod = (time: number) => time >= from && time <= to;
   const changes = [...listWritten(use, user, isInPeriod), ...(use.isCaller ? listScaled(use) : [])];
@@ -38,7 +38,7 @@ export function findChange(use: Use, user: Examined, from: number, to: number): 
 
 const [CHANGED, CREATED] = ['was changed', 'was created'];
 
-function listWritten(use: Use, user: Examined, isInPeriod: (time: number) => boolean): Change[] {
+function listWritten(use: Use, user: ExaminedWorkload, isInPeriod: (time: number) => boolean): Change[] {
   const { object, workload, subject } = use;
   // Labels and annotations change often and mean little, except to the controllers of routes and to admission.
   const matters = ({ fields }: Write) => use.hasActiveMetadata || fields.some((field) => !field.startsWith('metadata'));
@@ -73,7 +73,7 @@ function listScaled(use: Use): Change[] {
 }
 
 /** The kubelet updates a mounted ConfigMap, but neither variables nor a single mounted file. */
-function describeStale(name: string, time: number, user: Examined): string | false {
+function describeStale(name: string, time: number, user: ExaminedWorkload): string | false {
   const spec = readObject(user.template, 'spec');
   const mounts = readObjects(spec, 'containers').flatMap((container) => readObjects(container, 'volumeMounts'));
   const isUpdated = (volume: JsonObject) => !mounts.some((mount) => mount.name === volume.name && 'subPath' in mount);

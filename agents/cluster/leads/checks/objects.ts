@@ -11,7 +11,7 @@ import { formatAge } from '../format-age.ts';
 import { KINDS, type Resource } from '../inventory.ts';
 import { findCondition, formatFinalizers, getAge, SLOW_DELETION_MS, STUCK_DELETION_MS } from '../pod-faults.ts';
 import { quote } from '../quote.ts';
-import { type Other, readWrites } from '../reading/reduce.ts';
+import { readWrites, type UnknownKindObject } from '../reading/reduce.ts';
 import { refersTo } from '../references.ts';
 import type { Scene } from '../scene.ts';
 
@@ -39,7 +39,7 @@ export function checkObjects(scene: Scene): Draft[] {
     failing.flatMap((each) => each.object.references.map((reference) => ({ ...each, reference }))),
     ({ reference }) => reference.name,
   );
-  const listDependents = (subject: Subject, object: Other) => [
+  const listDependents = (subject: Subject, object: UnknownKindObject) => [
     ...(byName.get(subject.name) ?? [])
       .filter((each) => refersTo(each.reference, each.subject.namespace, subject))
       .map((each) => each.subject),
@@ -62,7 +62,12 @@ export function checkObjects(scene: Scene): Draft[] {
   ];
 }
 
-function describeFailure(subject: Subject, other: Other, dependents: readonly Subject[], scene: Scene): Draft {
+function describeFailure(
+  subject: Subject,
+  other: UnknownKindObject,
+  dependents: readonly Subject[],
+  scene: Scene,
+): Draft {
   const { inventory, workloads } = scene;
   const { failure, references } = other;
   // What it should have created has its name, or one that it refers to.

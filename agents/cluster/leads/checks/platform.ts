@@ -7,7 +7,7 @@ import { isPodReady } from '../../summaries/workloads.ts';
 import { formatTotalUsage } from '../../usage.ts';
 import { type Draft, formatSubject, formatWorkloads, toSubject } from '../draft.ts';
 import { findCondition } from '../pod-faults.ts';
-import type { Examined, Scene } from '../scene.ts';
+import type { ExaminedWorkload, Scene } from '../scene.ts';
 
 const MAX_VOLUMES = 4;
 
@@ -57,7 +57,8 @@ function checkNodes({ inventory, workloads, names, isWholeCluster }: Scene): Dra
 /** A scheduler marks each Pod that it cannot place, so a waiting Pod without a mark was never processed. */
 function checkScheduler({ inventory, workloads }: Scene): Draft[] {
   const ignored = workloads.filter(({ fault }) => fault?.stage === 'ignored');
-  const readScheduler = ({ failing }: Examined) => readText(failing[0], 'spec.schedulerName') || 'default-scheduler';
+  const readScheduler = ({ failing }: ExaminedWorkload) =>
+    readText(failing[0], 'spec.schedulerName') || 'default-scheduler';
   return [...Map.groupBy(ignored, readScheduler)].map(([name, covers]) => ({
     subject: { kind: 'Scheduler', namespace: '', name },
     isStrong: true,

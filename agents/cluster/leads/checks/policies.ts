@@ -6,7 +6,7 @@ import type { Call } from '../calls.ts';
 import { DNS_NAMESPACE, needsDns } from '../causes.ts';
 import { type Draft, formatSubject, toSubject } from '../draft.ts';
 import { type Connection, findBlocking } from '../network-policies.ts';
-import type { Examined, Scene } from '../scene.ts';
+import type { ExaminedWorkload, Scene } from '../scene.ts';
 import { quoteLine } from '../trouble.ts';
 import { formatLabels } from '../workloads.ts';
 import { quoteCall } from './services.ts';
@@ -24,7 +24,7 @@ export function checkPolicies(scene: Scene): Draft[] {
   });
 }
 
-function checkCall(caller: Examined, from: JsonObject, call: Call, scene: Scene): Draft[] {
+function checkCall(caller: ExaminedWorkload, from: JsonObject, call: Call, scene: Scene): Draft[] {
   const { service, error } = call;
   const targets = scene.listBehind(service).flatMap(({ pods }) => pods.slice(0, 1));
   const ports = readObjects(service, 'spec.ports');
@@ -57,7 +57,7 @@ function checkCall(caller: Examined, from: JsonObject, call: Call, scene: Scene)
 }
 
 /** Where the Pods of the cluster's DNS run differs, so only a policy that allows its port nowhere is a proof. */
-function checkLookups(caller: Examined, from: JsonObject, scene: Scene): Draft[] {
+function checkLookups(caller: ExaminedWorkload, from: JsonObject, scene: Scene): Draft[] {
   const isTimeout = caller.errors.some((line) => /time[d -]*out|abort/i.test(line));
   if (!needsDns(caller) && !isTimeout) return [];
   const to = { metadata: { namespace: DNS_NAMESPACE } };

@@ -10,7 +10,7 @@ import { parseQuantity } from '../../summaries/capacity.ts';
 import { readName } from '../../summaries/summary.ts';
 import { formatAge } from '../format-age.ts';
 import { readWrites } from '../reading/reduce.ts';
-import type { Examined, Scene } from '../scene.ts';
+import type { ExaminedWorkload, Scene } from '../scene.ts';
 import { listSecrets } from './secrets.ts';
 
 /** Compares what a workload runs with what it ran before, and with what it should run. */
@@ -19,7 +19,7 @@ const RECENT_ROLLOUT_MS = 3 * HOUR_MS;
 const MAX_DIFFERENCE_CHARS = 90;
 
 /** `rolled out 4 min ago: resources.limits.cpu was none, is 20m` */
-export function describeRecentRollout(workload: Examined, now: number): string | undefined {
+export function describeRecentRollout(workload: ExaminedWorkload, now: number): string | undefined {
   const { rollout } = workload;
   const age = now - Date.parse(rollout?.created ?? '');
   const isRecent = rollout !== undefined && rollout.revisions > 1 && age < RECENT_ROLLOUT_MS;
@@ -27,7 +27,7 @@ export function describeRecentRollout(workload: Examined, now: number): string |
 }
 
 /** Returns the start of what the last rollout changed. Values that can be shown say more, and come first. */
-export function describeDifferences(workload: Examined): string {
+export function describeDifferences(workload: ExaminedWorkload): string {
   const differences = workload.rollout?.differences ?? [];
   const texts = differences
     .filter((line) => line.startsWith(' spec.'))
@@ -39,7 +39,7 @@ export function describeDifferences(workload: Examined): string {
 }
 
 /** Says why a write to a workload has not reached its Pods, or has stopped its Jobs. */
-export function describeHold({ object, kind }: Examined): string | false {
+export function describeHold({ object, kind }: ExaminedWorkload): string | false {
   if (readText(object, 'spec.suspend') === 'true') return 'is suspended';
   const isBehind =
     kind !== 'DaemonSet' && readNumber(object, 'status.updatedReplicas') < readNumber(object, 'status.replicas');
@@ -52,7 +52,7 @@ export function describeHold({ object, kind }: Examined): string | false {
 }
 
 /** A webhook or an autoscaler may have overwritten an image or a limit, and then changing the template does not help. */
-export function describeDrift(workload: Examined, { inventory }: Scene): string | false {
+export function describeDrift(workload: ExaminedWorkload, { inventory }: Scene): string | false {
   const { object, template, failing } = workload;
   const [pod] = failing;
   const written = readWrites(object ?? {}).find(({ fields }) =>

@@ -2,7 +2,7 @@ import { MINUTE_MS } from '#protocols/time.ts';
 import { formatTime } from '../../../context/tools/node-tool.ts';
 import { type Draft, formatSubject } from '../draft.ts';
 import { listReferences } from '../references.ts';
-import type { Examined, Scene } from '../scene.ts';
+import type { ExaminedWorkload, Scene } from '../scene.ts';
 import { readCreation } from '../workloads.ts';
 
 export const REJECTED_LOGIN =
@@ -10,7 +10,7 @@ export const REJECTED_LOGIN =
 /** The other side of a call may restart this long before its callers are rejected, or a moment after. */
 const [BEFORE_MS, AFTER_MS] = [5 * MINUTE_MS, 10_000];
 
-export function listSecrets({ template }: Examined): string[] {
+export function listSecrets({ template }: ExaminedWorkload): string[] {
   const references = listReferences(template.spec).filter(({ kind }) => kind === 'Secret');
   return [...new Set(references.map(({ name }) => name))];
 }
@@ -24,7 +24,7 @@ export function checkSecrets(scene: Scene): Draft[] {
     const { trouble, pods, errors, calls, namespace } = workload;
     if (!trouble?.isSerious || !trouble.isStartKnown || !errors.some((line) => REJECTED_LOGIN.test(line))) return [];
     const started = readCreation(pods.at(-1));
-    const isRestarted = (each: Examined) => {
+    const isRestarted = (each: ExaminedWorkload) => {
       const time = readCreation(each.pods.at(-1));
       return time > started + MINUTE_MS && time > trouble.since - BEFORE_MS && time < trouble.since + AFTER_MS;
     };

@@ -5,7 +5,7 @@ import { listPortProblems } from '../../summaries/network.ts';
 import { readName } from '../../summaries/summary.ts';
 import type { Routine } from '../draft.ts';
 import { type Draft, formatSubject, formatWorkloads, type Subject, toSubject } from '../draft.ts';
-import type { Examined, Scene } from '../scene.ts';
+import type { ExaminedWorkload, Scene } from '../scene.ts';
 import { findMainError, quoteLine } from '../trouble.ts';
 import { formatLabels, isManual, listEndpoints, selectByHand, selectByService } from '../workloads.ts';
 import { listRoutes, lookUpRoutes } from './routes.ts';
@@ -138,7 +138,8 @@ function judgePorts(service: JsonObject, pods: readonly JsonObject[], use: Use, 
   const behind = scene.listBehind(service).filter(({ pods }) => pods.length > 0);
   if (behind.length < 2) return undefined;
   const failed = scene.listCallers(service).some((each) => findCallError(each, service));
-  const isFitting = (each: Examined) => listPortProblems(spec, each.pods).length < readObjects(spec, 'ports').length;
+  const isFitting = (each: ExaminedWorkload) =>
+    listPortProblems(spec, each.pods).length < readObjects(spec, 'ports').length;
   const stray = behind.find((each) => !isFitting(each));
   // A canary shares its Service on purpose.
   if (stray === undefined)
@@ -147,21 +148,21 @@ function judgePorts(service: JsonObject, pods: readonly JsonObject[], use: Use, 
   return { isStrong: failed, state };
 }
 
-function findCallError({ calls }: Examined, service: JsonObject): string | undefined {
+function findCallError({ calls }: ExaminedWorkload, service: JsonObject): string | undefined {
   return calls.find((call) => call.service === service)?.error;
 }
 
 /** Quotes the error of a caller that a failure of this Service explains, or else its main one. */
-export function quoteCall(caller: Examined, service: JsonObject, now: number): string | Routine | undefined {
+export function quoteCall(caller: ExaminedWorkload, service: JsonObject, now: number): string | Routine | undefined {
   const text = findCallError(caller, service) ?? findMainError(caller.log, now)?.text;
   return text && quoteLine(caller.name, caller.log, text, now);
 }
 
 /** Returns the running workload that a Service was probably meant for: one with its name, or a value of its selector. */
-function findUnserved(service: JsonObject, workloads: readonly Examined[]): Examined | undefined {
+function findUnserved(service: JsonObject, workloads: readonly ExaminedWorkload[]): ExaminedWorkload | undefined {
   const unserved = workloads.filter(({ services, pods, job }) => services.length === 0 && pods.length > 0 && !job);
   const wanted = Object.values(readObject(service, 'spec.selector'));
-  const sharesValue = ({ template }: Examined) =>
+  const sharesValue = ({ template }: ExaminedWorkload) =>
     Object.values(readObject(template, 'metadata.labels')).some((value) => wanted.includes(value));
   return unserved.find(({ name }) => name === readName(service)) ?? unserved.find(sharesValue);
 }

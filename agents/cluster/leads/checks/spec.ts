@@ -6,13 +6,13 @@ import { formatPods, readName } from '../../summaries/summary.ts';
 import { withholdValues } from '../../withhold.ts';
 import { mentions } from '../calls.ts';
 import type { Fault } from '../pod-faults.ts';
-import type { Examined, Scene } from '../scene.ts';
+import type { ExaminedWorkload, Scene } from '../scene.ts';
 
 const MAX_NODES = 4;
 
 /** Shows the part of the specification that decides the stage in which a Pod fails. */
 export function describeSpec(
-  { failing, template, namespace, log }: Examined,
+  { failing, template, namespace, log }: ExaminedWorkload,
   { stage }: Fault,
   scene: Scene,
 ): string[] {

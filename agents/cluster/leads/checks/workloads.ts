@@ -15,7 +15,7 @@ import { listApplying } from '../network-policies.ts';
 import { findCondition } from '../pod-faults.ts';
 import { quote } from '../quote.ts';
 import { listOwners } from '../refusals.ts';
-import type { Examined, Scene } from '../scene.ts';
+import type { ExaminedWorkload, Scene } from '../scene.ts';
 import { findMainError, formatError, quoteLine } from '../trouble.ts';
 import { describeDrift, describeRecentRollout } from './revisions.ts';
 import { listSecrets, REJECTED_LOGIN } from './secrets.ts';
@@ -43,7 +43,7 @@ export function checkWorkloads(scene: Scene): Draft[] {
 
 type Finding = Pick<Draft, 'isStrong' | 'layer' | 'state'>;
 
-function judge(workload: Examined, scene: Scene): Finding | undefined {
+function judge(workload: ExaminedWorkload, scene: Scene): Finding | undefined {
   const { inventory } = scene;
   const { fault, isNamed, job, pods, trouble } = workload;
   const rollout = describeRecentRollout(workload, inventory.now);
@@ -92,7 +92,10 @@ function judge(workload: Examined, scene: Scene): Finding | undefined {
 }
 
 /** A log has the IP address of a Service that exists, and otherwise the name that was not found. */
-function isConfirmed({ host, service, container }: Address, { calls, errors, fault, failing, log }: Examined): boolean {
+function isConfirmed(
+  { host, service, container }: Address,
+  { calls, errors, fault, failing, log }: ExaminedWorkload,
+): boolean {
   // An init container that waits for an address often does not say for which.
   const isPreparing =
     fault?.isSymptom && readText(failing[0], 'status.phase') === 'Pending' && container === log?.container;
@@ -100,13 +103,13 @@ function isConfirmed({ host, service, container }: Address, { calls, errors, fau
   return service ? calls.some((call) => call.service === service && call.error) : mentions(errors, host);
 }
 
-function describeAddress(address: Address, { namespace, errors }: Examined, scene: Scene): string {
+function describeAddress(address: Address, { namespace, errors }: ExaminedWorkload, scene: Scene): string {
   const policy = scene.createValuePolicy(address.configMap ? 'configmaps' : 'pods', namespace);
   return formatAddress(address, errors, policy(address.variable || 'args'));
 }
 
 /** A probe that fails now and then, or a volume that no longer updates, leaves its Pod ready. */
-function listLastingWarnings({ pods }: Examined, inventory: Scene['inventory']): JsonObject[] {
+function listLastingWarnings({ pods }: ExaminedWorkload, inventory: Scene['inventory']): JsonObject[] {
   return pods.flatMap((pod) => {
     const ready = Date.parse(readText(findCondition(pod, 'Ready', 'True'), 'lastTransitionTime')) || 0;
     const isLasting = (event: JsonObject) =>
@@ -115,7 +118,7 @@ function listLastingWarnings({ pods }: Examined, inventory: Scene['inventory']):
   });
 }
 
-function listEvidence(workload: Examined, { state }: Finding, scene: Scene): Draft['evidence'] {
+function listEvidence(workload: ExaminedWorkload, { state }: Finding, scene: Scene): Draft['evidence'] {
   const { inventory } = scene;
   const { fault, log, rollout, addresses, isNamed, errors } = workload;
   const [pod] = workload.failing;
@@ -145,7 +148,7 @@ function listEvidence(workload: Examined, { state }: Finding, scene: Scene): Dra
 }
 
 /** Shows the objects that the errors point to. */
-function describeSurroundings(workload: Examined, scene: Scene): Draft['evidence'] {
+function describeSurroundings(workload: ExaminedWorkload, scene: Scene): Draft['evidence'] {
   const { inventory } = scene;
   const { namespace, template, calls, errors } = workload;
   const failed = calls.filter(({ error }) => error).map(({ service }) => service);
@@ -180,7 +183,7 @@ function describeSurroundings(workload: Examined, scene: Scene): Draft['evidence
   ];
 }
 
-function chooseCommand({ failing, log, fault }: Examined): readonly string[] | undefined {
+function chooseCommand({ failing, log, fault }: ExaminedWorkload): readonly string[] | undefined {
   if (log && log.errors.length > 0)
     return ['logs', log.pod, '-c', log.container, ...(log.previous ? ['--previous'] : [])];
   return fault && failing[0] && fault.stage !== 'create' ? ['describe', 'pod', readName(failing[0])] : undefined;

@@ -7,7 +7,7 @@ import { formatSelector } from '../../selectors.ts';
 import { listHosts } from '../calls.ts';
 import { DNS_NAMESPACE, isRefusedByApi, needsDns } from '../causes.ts';
 import { type Resource, readNamespace } from '../inventory.ts';
-import type { Examined, Scene } from '../scene.ts';
+import type { ExaminedWorkload, Scene } from '../scene.ts';
 import { isManual } from '../workloads.ts';
 import { readCalledNamespace, readKind } from './known-kinds.ts';
 import type { Survey } from './survey.ts';
@@ -34,7 +34,11 @@ export async function readMissingPods({ workloads }: Scene, survey: Survey): Pro
 }
 
 /** Reads the namespaces that failing calls lead to, and the settings and roles of what is in trouble. */
-export async function followTrouble(scene: Scene, suspects: readonly Examined[], survey: Survey): Promise<void> {
+export async function followTrouble(
+  scene: Scene,
+  suspects: readonly ExaminedWorkload[],
+  survey: Survey,
+): Promise<void> {
   const troubled = suspects.filter(({ trouble, errors, isNamed }) => trouble || isNamed || errors.length > 0);
   const called = scene.isWholeCluster ? [] : listCalledNamespaces(troubled, scene);
   const dns = troubled.some(needsDns) ? [DNS_NAMESPACE] : [];
@@ -56,7 +60,7 @@ export async function followTrouble(scene: Scene, suspects: readonly Examined[],
 }
 
 /** Only a name that is in an error or ends in `.svc` is followed: any other value may be a secret. */
-function listCalledNamespaces(troubled: readonly Examined[], scene: Scene): string[] {
+function listCalledNamespaces(troubled: readonly ExaminedWorkload[], scene: Scene): string[] {
   const namespaces = troubled.flatMap((workload) => {
     const { errors, fault, template } = workload;
     const logged = [...errors, fault?.text ?? ''].flatMap(listHosts);
@@ -76,11 +80,11 @@ function listCalledNamespaces(troubled: readonly Examined[], scene: Scene): stri
     .filter((namespace) => !scene.isInScope({ kind: 'Namespace', namespace, name: namespace }));
 }
 
-export async function readRollout(workload: Examined, { cluster, gaps, signal }: Survey): Promise<void> {
+export async function readRollout(workload: ExaminedWorkload, { cluster, gaps, signal }: Survey): Promise<void> {
   const kind = WORKLOAD_KINDS.find((each) => each === `${workload.kind.toLowerCase()}s`);
   if (kind === undefined) return;
   const { namespace, name } = workload;
-  const load = async (): Promise<Examined['rollout']> => {
+  const load = async (): Promise<ExaminedWorkload['rollout']> => {
     const loaded = await loadWorkload(kind, { namespace, name }, { cluster, signal });
     const { length: revisions, 0: newest } = loaded.history;
     const history = await describeHistory(namespace, loaded, { cluster, signal });

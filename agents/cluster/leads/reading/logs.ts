@@ -5,7 +5,7 @@ import { type Container, chooseContainer, hasFailedRecently, hasLog, listContain
 import { readLastErrors } from '../../logs/last-errors.ts';
 import { readName } from '../../summaries/summary.ts';
 import { formatSubject } from '../draft.ts';
-import type { Examined } from '../scene.ts';
+import type { ExaminedWorkload } from '../scene.ts';
 import { FAILED_WEIGHT, type PodLog, weighLog } from '../trouble.ts';
 import { readEach, type Survey } from './survey.ts';
 
@@ -17,7 +17,7 @@ const MAX_WITH_FURTHER_LOGS = 50;
 const GONE = /^pods "[^"]*" not found/;
 
 interface Source {
-  readonly workload: Examined;
+  readonly workload: ExaminedWorkload;
   readonly pod: JsonObject;
   readonly container: Container;
   readonly key: string;
@@ -47,7 +47,7 @@ export class Logs {
    * @param workloads the most useful first
    * @param reserve how many reads are left for a later call
    */
-  async read(workloads: readonly Examined[], survey: Survey, reserve = 0): Promise<void> {
+  async read(workloads: readonly ExaminedWorkload[], survey: Survey, reserve = 0): Promise<void> {
     const isNew = ({ key }: Source) => !this.#tried.has(key);
     const lists = workloads.map((workload) => listSources(workload, survey.inventory.now));
     const first = lists.flatMap((sources) => sources.slice(0, 1)).filter(isNew);
@@ -62,7 +62,7 @@ export class Logs {
   }
 
   /** The log of a workload that fails or was named is a gap. The others are only counted. */
-  reportUnread(workloads: readonly Examined[], { gaps, inventory }: Survey): void {
+  reportUnread(workloads: readonly ExaminedWorkload[], { gaps, inventory }: Survey): void {
     const reason = 'beyond the limits on time and requests';
     const lists = workloads.map((workload) => listSources(workload, inventory.now));
     const unread = lists.flatMap((sources) => sources.slice(0, 1)).filter(({ key }) => !this.#tried.has(key));
@@ -99,7 +99,7 @@ export class Logs {
 }
 
 /** A program that fails has one log that matters. If it has recovered or only waits, those of the running ones follow. */
-function listSources(workload: Examined, now: number): Source[] {
+function listSources(workload: ExaminedWorkload, now: number): Source[] {
   const { failing, fault, pods } = workload;
   const toSource = (pod: JsonObject, container: Container | undefined): Source | [] => {
     if (container?.status === undefined || !hasLog(container, false)) return [];

@@ -3,7 +3,7 @@ import { CACHE_MS, isBuiltInGroup } from '../../kinds.ts';
 import { summarizeUnknownKind } from '../../summaries/unknown-kind.ts';
 import { formatSubject } from '../draft.ts';
 import { KINDS, type Resource, readNamespace } from '../inventory.ts';
-import { getOtherReducer, type Other } from './reduce.ts';
+import { getOtherReducer, type UnknownKindObject } from './reduce.ts';
 import { readEach, type Survey } from './survey.ts';
 
 /** Built-in kinds without a check of their own, whose status can report a failure. */
@@ -63,14 +63,17 @@ async function listKinds(kinds: readonly ClusterKind[], { namespaces }: Scope, s
     if (list === undefined) return deadline.aborted && hanging.add(kind.group);
     if (list.cut) gaps.add(subject, `only some were read: ${list.problem}`);
     // The items of a built-in list do not repeat their kind.
-    const items = (list.items as readonly Other[]).map((each) => ({ ...each, kind: JUDGED[subject] ?? each.kind }));
+    const items = (list.items as readonly UnknownKindObject[]).map((each) => ({
+      ...each,
+      kind: JUDGED[subject] ?? each.kind,
+    }));
     return inventory.addOthers(kind, items);
   });
   for (const { kind } of late) gaps.addLate(formatKind(kind));
 }
 
 /** A list may be forbidden or cut, or not be read at all for this kind. */
-async function getNamed({ namespaces, names, kind }: Scope, survey: Survey): Promise<Other[]> {
+async function getNamed({ namespaces, names, kind }: Scope, survey: Survey): Promise<UnknownKindObject[]> {
   const known = (Object.keys(KINDS) as Resource[]).map((resource) => formatKind(COMMON_KINDS[resource]));
   if (kind === undefined || known.includes(formatKind(kind))) return [];
   const found = await Promise.all(names.map((name) => getOther(kind, namespaces[0], name, survey)));
@@ -100,7 +103,7 @@ async function getOther(
   namespace: string | undefined,
   name: string,
   survey: Survey,
-): Promise<Other | undefined> {
+): Promise<UnknownKindObject | undefined> {
   const { cluster, inventory, gaps, signal } = survey;
   const attempt = { subject: `${formatKind(kind)} ${name}`, deadline: signal, isOptional: true };
   const object = await gaps.read(attempt, cluster.get({ resource: kind, namespace, name }, signal));

@@ -8,7 +8,7 @@ import { listReferences, type Reference } from '../references.ts';
 /** Objects are reduced as their pages arrive, because a cluster may have far more of them than fit into memory. */
 
 /** What is kept of an object of a kind that the checks do not know. */
-export type Other = {
+export type UnknownKindObject = {
   readonly kind: string;
   readonly metadata: JsonObject;
   readonly failure?: Failure;
@@ -21,7 +21,7 @@ export type Other = {
 
 /** Statuses are judged at the start of such a period, so that concurrent investigations can share their lists. */
 const PERIOD_MS = 10_000;
-let latest: { readonly time: number; readonly reduce: (object: JsonObject) => Other } | undefined;
+let latest: { readonly time: number; readonly reduce: (object: JsonObject) => UnknownKindObject } | undefined;
 
 export function reduceKnown(object: JsonObject): JsonObject {
   const { managedFields: _, ...metadata } = asObject(object.metadata);
@@ -36,7 +36,7 @@ export function reduceConfigMap(map: JsonObject): JsonObject {
   };
 }
 
-export function getOtherReducer(now: number): (object: JsonObject) => Other {
+export function getOtherReducer(now: number): (object: JsonObject) => UnknownKindObject {
   const time = now - (now % PERIOD_MS);
   if (latest?.time !== time) latest = { time, reduce: (object) => reduceOther(object, time) };
   return latest.reduce;
@@ -47,7 +47,7 @@ export function readWrites(object: JsonObject): readonly Write[] {
   return (readObject(object, 'metadata').writes ?? []) as readonly Write[];
 }
 
-function reduceOther(object: JsonObject, now: number): Other {
+function reduceOther(object: JsonObject, now: number): UnknownKindObject {
   const spec = readObject(object, 'spec');
   const selector = asObject(Object.entries(spec).find(([name]) => /selector$/i.test(name))?.[1]);
   return {

@@ -14,7 +14,7 @@ import type { PullAnswer } from '../pull/places.ts';
 import type { Proposal, SuggestionState } from './proposal.ts';
 
 type Proposed = Proposal['suggestions'][number];
-type Answered = SuggestionState & { readonly answer: NonNullable<SuggestionState['answer']> };
+type AnsweredSuggestion = SuggestionState & { readonly answer: NonNullable<SuggestionState['answer']> };
 
 interface SortedSuggestions {
   readonly valid: readonly (readonly [Proposed, Suggestion])[];
@@ -24,7 +24,7 @@ interface SortedSuggestions {
 }
 
 /** Posts one review with the suggestions that can be committed. @returns the reply that summarises them */
-export async function offerSuggestions(state: Answered, step: StepContext): Promise<PullAnswer | Wait> {
+export async function offerSuggestions(state: AnsweredSuggestion, step: StepContext): Promise<PullAnswer | Wait> {
   const { proposal, unread } = state.answer;
   const { redact } = step.toolContext;
   const { valid, plain, dropped } = await sortSuggestions(state, step);
@@ -49,7 +49,7 @@ export async function offerSuggestions(state: Answered, step: StepContext): Prom
   return { lead: sentences.filter(Boolean).join(' '), notes, details: joinBlocks(blocks) };
 }
 
-async function sortSuggestions({ head, answer }: Answered, step: StepContext): Promise<SortedSuggestions> {
+async function sortSuggestions({ head, answer }: AnsweredSuggestion, step: StepContext): Promise<SortedSuggestions> {
   const { forge, redact, signal } = step.toolContext;
   const files = (await unlessRefused(forge && fetchChangedFiles(step.toolContext, forge), signal))?.items ?? [];
   const source = { head, files, read: createFileReader(step.toolContext), syntax: step.parts.syntax, redact };
@@ -71,7 +71,7 @@ async function sortSuggestions({ head, answer }: Answered, step: StepContext): P
 /** Returns false if this node posts no reviews, or a person denied this one. */
 async function writeReview(
   valid: SortedSuggestions['valid'],
-  { head, review: { number } }: Answered,
+  { head, review: { number } }: AnsweredSuggestion,
   step: StepContext,
 ): Promise<boolean | Wait> {
   const { repository, redact } = step.toolContext;

@@ -33,7 +33,7 @@ export function formatPullFeedback(
     redact(all.map((each) => `${label(each)}${formatRemark(each, repository)}`).join('\n\n'));
   const notes = [...omissions, ...(threads.length === 0 ? [] : [THREADS_NOTE])].join(' ');
   let room = maxChars - notes.length - FRAME_CHARS;
-  const take = (text: string, keeps: Kept) => {
+  const take = (text: string, keeps: PartToKeep) => {
     const kept = shorten(text, Math.max(0, room), keeps);
     room -= kept.length;
     return kept;
@@ -62,9 +62,9 @@ export function formatEarlierRequests(requests = '', maxChars = requests.length)
 /** Reserved for headings, fences and truncation notes. */
 const FRAME_CHARS = 1_350;
 
-type Kept = 'start' | 'end' | 'failures';
+type PartToKeep = 'start' | 'end' | 'failures';
 
-function shorten(text: string, maxChars: number, keeps: Kept): string {
+function shorten(text: string, maxChars: number, keeps: PartToKeep): string {
   if (text.length <= maxChars) return text;
   if (keeps === 'failures') return shortenFailedChecks(text, maxChars);
   const note = `[${text.length - maxChars} characters omitted]`;

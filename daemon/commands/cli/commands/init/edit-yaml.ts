@@ -6,7 +6,7 @@ import { coerceToSchema } from '#protocols/settings/coerce.ts';
 import { getAtPath } from '#protocols/settings/tree.ts';
 import { SettingsSchema } from '../../../../node/config/config.ts';
 import { parseConfig } from '../../../../node/config/document.ts';
-import { type Place, spliceYaml } from './splice-yaml.ts';
+import { spliceYaml, type ValueLocation } from './splice-yaml.ts';
 
 /** Values by dotted key, in which a number selects an item of a list. Undefined removes a key. */
 export type Changes = Readonly<Record<string, unknown>>;
@@ -42,7 +42,7 @@ const NODE_READER: YamlReader = {
   isText: () => true,
 };
 
-interface Edit extends Omit<Place, 'isRemoved'> {
+interface Edit extends Omit<ValueLocation, 'isRemoved'> {
   readonly value: unknown;
 }
 

@@ -3,7 +3,7 @@ import { Document, isCollection, isMap, isNode, isPair, isScalar, isSeq, parseDo
 import { getAtPath } from '#protocols/settings/tree.ts';
 
 /** The place of one changed value. */
-export interface Place {
+export interface ValueLocation {
   readonly path: readonly string[];
   readonly isRemoved: boolean;
   /** Written above a new key. */
@@ -24,7 +24,12 @@ const UNPRINTABLE = /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g;
  * Writes the value that `values` has at one place into a YAML text, or removes it. Every other byte stays.
  * @param isText whether the reader takes a word without quotes for a string
  */
-export function spliceYaml(original: string, place: Place, values: unknown, isText: (word: string) => boolean): string {
+export function spliceYaml(
+  original: string,
+  place: ValueLocation,
+  values: unknown,
+  isText: (word: string) => boolean,
+): string {
   // The parser does not know a line end of \r alone. The offsets stay the same.
   const text = original.replaceAll(/\r(?!\n)/g, '\n');
   const lineEnd = /\r\n?|\n/.exec(original)?.[0] ?? '\n';
@@ -39,11 +44,11 @@ export function spliceYaml(original: string, place: Place, values: unknown, isTe
 /** Returns splices in the order of the text. */
 class Splicer {
   readonly #text: string;
-  readonly #place: Place;
+  readonly #place: ValueLocation;
   readonly #isText: (word: string) => boolean;
   readonly #indent: number;
 
-  constructor(text: string, place: Place, isText: (word: string) => boolean) {
+  constructor(text: string, place: ValueLocation, isText: (word: string) => boolean) {
     this.#text = text;
     this.#place = place;
     this.#isText = isText;
