@@ -15,7 +15,11 @@ export interface CommandNode {
 
 const LIST_WORDS: readonly string[] = ['ls', 'list'];
 
-export const ROOT: CommandNode = buildNode({ name: '', summary: 'Run LLM agents on a peer-to-peer mesh' });
+/** The first sentence of the README. */
+const PROGRAM_SUMMARY =
+  'mindmesh runs LLM agents that review pull requests, build issues and investigate Kubernetes alerts, on your own machines and with your own model';
+
+export const ROOT: CommandNode = buildNode({ name: '', summary: PROGRAM_SUMMARY });
 
 /** Follows the leading words as far as they name commands. */
 export function findNode([word = '', ...rest]: readonly string[], node = ROOT): CommandNode {

@@ -17,7 +17,7 @@ export async function renderHelp(node: CommandNode, width: number, showsAll: boo
 
 /** yargs cannot group commands, so the topics are an epilogue, where a tab separates columns. */
 function describeProgram(help: Argv, showsAll: boolean): void {
-  help.usage(`Usage: $0 COMMAND [OPTIONS]\n\n${ROOT.summary}.`);
+  help.usage(`${ROOT.summary}.\n\nUsage: $0 COMMAND [OPTIONS]`);
   for (const { title, table } of showsAll ? TOPICS : listFeaturedTopics()) {
     const rows = table.filter(({ name }) => !name.includes(' ')).map(({ name, summary }) => `  ${name}  \t${summary}`);
     help.epilogue([`${title}:`, ...rows, ''].join('\n'));

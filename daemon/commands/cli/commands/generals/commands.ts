@@ -180,6 +180,9 @@ export const AGENTS_COMMANDS: CommandTable = [
     examples: [['mindmesh experiments --since 400d', 'Show all retained experiments']],
     load: () => import('./experiments.ts'),
   },
+];
+
+export const AUDIT_COMMANDS: CommandTable = [
   {
     name: 'audit',
     summary: 'List the actions of agents and the decisions of people',

@@ -20,6 +20,26 @@ export const MAINTENANCE_COMMANDS: CommandTable = [
     load: () => import('./keygen.ts'),
   },
   {
+    name: 'completion',
+    summary: 'Print a shell completion script',
+    about: 'The script completes commands, options, ids and names.',
+    operands: [{ name: 'shell', help: 'shell type', required: true, choices: ['bash', 'zsh', 'fish'] }],
+    examples: [
+      ['source <(mindmesh completion bash)', 'Enable completion in the current shell'],
+      ['mindmesh completion fish > ~/.config/fish/completions/mindmesh.fish', 'Install completion permanently'],
+    ],
+    load: () => import('./completion.ts'),
+  },
+  {
+    name: 'version',
+    summary: 'Print the version',
+    options: OUTPUT_OPTIONS,
+    load: () => import('./version.ts'),
+  },
+];
+
+export const STORE_COMMANDS: CommandTable = [
+  {
     name: 'check',
     summary: 'Check the integrity of the store of a stopped node',
     options: [
@@ -72,22 +92,5 @@ export const MAINTENANCE_COMMANDS: CommandTable = [
     options: [DATA_DIR, ...DECRYPT_OPTIONS, ...OUTPUT_OPTIONS, CONFIG_FILE],
     examples: [['mindmesh restore mindmesh.gz --data-dir /var/lib/mindmesh', 'Restore to a new disk']],
     load: () => import('./restore.ts'),
-  },
-  {
-    name: 'completion',
-    summary: 'Print a shell completion script',
-    about: 'The script completes commands, options, ids and names.',
-    operands: [{ name: 'shell', help: 'shell type', required: true, choices: ['bash', 'zsh', 'fish'] }],
-    examples: [
-      ['source <(mindmesh completion bash)', 'Enable completion in the current shell'],
-      ['mindmesh completion fish > ~/.config/fish/completions/mindmesh.fish', 'Install completion permanently'],
-    ],
-    load: () => import('./completion.ts'),
-  },
-  {
-    name: 'version',
-    summary: 'Print the version',
-    options: OUTPUT_OPTIONS,
-    load: () => import('./version.ts'),
   },
 ];

@@ -194,6 +194,9 @@ export const ORG_COMMANDS: CommandTable = [
     ],
     load: () => import('./join.ts'),
   },
+];
+
+export const PARTNER_COMMANDS: CommandTable = [
   {
     name: 'partners',
     summary: 'Show partners, their quotas, and the tasks exchanged with them',

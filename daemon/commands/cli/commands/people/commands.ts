@@ -30,7 +30,7 @@ const HASH = {
 const NAME = { name: 'name', help: 'token name, identifying the person or program', required: true } as const;
 
 /** Guide agents, answer their requests, and give people and programs access over HTTP. */
-export const PEOPLE_COMMANDS: CommandTable = [
+export const SESSION_COMMANDS: CommandTable = [
   { name: 'sessions', summary: 'Inspect, steer, pause and cancel agent sessions' },
   {
     name: 'sessions ls',
@@ -94,6 +94,9 @@ export const PEOPLE_COMMANDS: CommandTable = [
     listedBy: 'sessions ls',
     load: order('steer'),
   },
+];
+
+export const PEOPLE_COMMANDS: CommandTable = [
   { name: 'approvals', summary: 'List, approve and deny approval requests' },
   {
     name: 'approvals ls',

@@ -71,7 +71,7 @@ const DEAD_LETTERS = {
 } as const;
 
 /** Follow events and their tasks, and retry or replay them. */
-export const WORK_COMMANDS: CommandTable = [
+export const EVENT_COMMANDS: CommandTable = [
   {
     name: 'explain',
     summary: 'Show what happened to an event, pull request, issue or incident',
@@ -225,6 +225,38 @@ export const WORK_COMMANDS: CommandTable = [
     load: () => import('./routes-test.ts'),
   },
   {
+    name: 'replay',
+    summary: 'Replay an event',
+    about: 'Creates a new event with its own id and the original as its cause. All effects are repeated.',
+    operands: [EVENT],
+    options: [
+      {
+        name: 'to',
+        type: 'text',
+        value: 'GENERAL',
+        help: 'send only to this general, ignoring the routes',
+        listedBy: 'generals',
+      },
+      { name: 'dry-run', type: 'switch', help: 'show the routing without replaying' },
+      ...QUERY_OPTIONS,
+    ],
+    listedBy: 'events',
+    load: createViewLoader(
+      (client, args) => {
+        const dryRun = isOn(args, 'dry-run');
+        return client.replay({
+          id: getString(args, 'event') ?? '',
+          ...pickArgs(args, 'to'),
+          ...(dryRun && { dryRun }),
+        });
+      },
+      async () => (await import('./replay-view.ts')).replayedRendering,
+    ),
+  },
+];
+
+export const TASK_COMMANDS: CommandTable = [
+  {
     name: 'tasks',
     summary: 'List unfinished tasks and their assignees',
     about:
@@ -281,34 +313,5 @@ export const WORK_COMMANDS: CommandTable = [
     summary: 'Drop dead letters; they remain in the log',
     ...DEAD_LETTERS,
     load: async () => ({ run: (await import('./dlq-order.ts')).createDlqHandler('drop') }),
-  },
-  {
-    name: 'replay',
-    summary: 'Replay an event',
-    about: 'Creates a new event with its own id and the original as its cause. All effects are repeated.',
-    operands: [EVENT],
-    options: [
-      {
-        name: 'to',
-        type: 'text',
-        value: 'GENERAL',
-        help: 'send only to this general, ignoring the routes',
-        listedBy: 'generals',
-      },
-      { name: 'dry-run', type: 'switch', help: 'show the routing without replaying' },
-      ...QUERY_OPTIONS,
-    ],
-    listedBy: 'events',
-    load: createViewLoader(
-      (client, args) => {
-        const dryRun = isOn(args, 'dry-run');
-        return client.replay({
-          id: getString(args, 'event') ?? '',
-          ...pickArgs(args, 'to'),
-          ...(dryRun && { dryRun }),
-        });
-      },
-      async () => (await import('./replay-view.ts')).replayedRendering,
-    ),
   },
 ];

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseDevOptions } from '../../../../../../daemon/commands/cli/commands/node/dev.ts';
 import { COMMANDS } from '../../../../../../daemon/commands/cli/commands.ts';
@@ -139,6 +140,14 @@ test('cli / parser / the help of the program and of every command is as it was a
     texts.push(`$ mindmesh ${line}\n${result.text}`);
   }
   assertGolden('help.txt', texts.join('\n'));
+});
+
+test('cli / parser / --help opens with the first sentence of the README', async () => {
+  const readme = readFileSync(new URL('../../../../../../README.md', import.meta.url), 'utf8');
+  const result = await parsed('--help');
+  assert.ok('text' in result);
+  const [opening] = result.text.split('\n\n');
+  assert.equal(opening?.replaceAll('\n', ' '), readme.split('\n\n')[1]?.replaceAll('**', '').replaceAll('\n', ' '));
 });
 
 /** Returns the first word of each indented line in 80 columns, so a wrapped summary counts as a command. */
