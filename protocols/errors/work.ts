@@ -23,7 +23,7 @@ export const WORK_ERRORS = {
     retryable: false,
     http: 409,
     text: 'no node can try {file}: {reasons}',
-    fix: 'A trial needs a reachable node with the role general, a model or the general’s endpoint, access to the repository, and this node in definitions.from. See docs/generals.md#trials.',
+    fix: 'A trial needs a reachable node that runs generals. That node needs a model or the general’s endpoint, access to the repository, and this node in definitions.from. See docs/generals.md#trials.',
   },
   'general-not-here': {
     retryable: false,

@@ -138,7 +138,7 @@ export const RouteSchema = z.strictObject({
     .optional()
     .describe("Specialisations that the capability strategy looks for. Default: the event's labels and its kind."),
   strategy: RouteStrategySchema.default('round_robin').describe(
-    'How to choose among the instances of a general. broadcast: one instance in every cluster. round_robin: each instance in turn. load_balanced: the least busy instance. capability: the instance whose specialisations fit best. learned: one of the route’s generals, chosen by the outcomes of its remarks (docs/outcomes.md).',
+    'How to choose among the instances of a general. broadcast: one instance in every cluster. round_robin: each instance in turn. load_balanced: the least busy instance. capability: the instance whose specialisations fit best. learned: one of the route’s generals, chosen by the outcomes of its findings (docs/outcomes.md).',
   ),
   priority: PrioritySchema.default('normal').describe(
     'Priority of this route’s tasks: of the tasks that wait at one orchestrator, or on one node, those with a higher priority run first.',

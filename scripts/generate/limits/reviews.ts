@@ -84,7 +84,7 @@ export const REVIEW_LIMITS: Limits = {
       'The specialist gets only the names of those files.',
     ],
     ['Retries of a failed review', `after ${RETRY_DELAYS_MS.map(duration).join(', ')}`, 'The review stays incomplete.'],
-    ['Line comments in one review', count(MAX_LINE_COMMENTS), 'The other remarks appear in the summary.'],
+    ['Line comments in one review', count(MAX_LINE_COMMENTS), 'The other findings appear in the summary.'],
     ['Findings that are checked before posting', count(MAX_FINDINGS), 'The least severe are posted unchecked.'],
     [
       'Imports, and lines with the names in findings, in one check of findings',

@@ -27,7 +27,7 @@ const schema = z
       )
       .default([])
       .describe(
-        'Repositories whose pull requests and code the triage general may read, for alerts and for operators’ questions: `owner/name` with * and **, on Gitea `host/owner/name`. Set it on one node that has the role `general` and a forge credential: it reads for all clusters. Diagnoses and answers may quote the code.',
+        'Repositories whose pull requests and code the triage general may read, for alerts and for operators’ questions: `owner/name` with * and **, on Gitea `host/owner/name`. Set it on one node that runs generals and has a forge credential: it reads for all clusters. Diagnoses and answers may quote the code.',
       ),
     incidents: z
       .enum(['on', 'off'])
@@ -62,7 +62,7 @@ const schema = z
 export const alertsSection = {
   name: 'alerts',
   about:
-    'Where Alertmanager and Grafana alerts are investigated, which code and runbooks are read, and whether alerts get an issue (docs/alerts.md). Used by orchestrators and generals.',
+    'Where Alertmanager and Grafana alerts are investigated, which code and runbooks are read, and whether alerts get an issue (docs/alerts.md). Used by orchestrators and by nodes that run generals.',
   schema,
   variables: [],
   flags: [],

@@ -59,7 +59,7 @@ const schema = z
 export const approvalsSection = {
   name: 'approvals',
   about:
-    'When a person must approve before an agent continues, and who may approve. Used by orchestrators and generals. The restrictions of an orchestrator hold on every node (docs/operations.md). `mindmesh approvals ls` lists pending approvals.',
+    'When a person must approve before an agent continues, and who may approve. Used by orchestrators and by nodes that run generals. The restrictions of an orchestrator hold on every node (docs/operations.md). `mindmesh approvals ls` lists pending approvals.',
   schema,
   variables: [],
   flags: [],

@@ -39,7 +39,7 @@ export const endpointsSection = {
     .refine(({ length }) => length <= MAX_ENDPOINTS, `has more than ${MAX_ENDPOINTS} items`)
     .refine((all) => new Set(all.map((each) => each.name)).size === all.length, 'has two items with the same name')
     .default([])
-    .describe('Used by nodes with the role general.'),
+    .describe('Used by nodes that run generals.'),
   variables: [],
   flags: [],
 } as const satisfies Section;

@@ -63,7 +63,7 @@ interface Offer {
 export const generalsSection = {
   name: 'generals',
   about:
-    'Generals that a node with the role general runs. Each is a name or {name, specialisations, capacity, concurrency}. Default: all thirteen built-in generals. Markdown generals need no entry.',
+    'The generals that this node runs, if it has the role `general`. Each is a name or {name, specialisations, capacity, concurrency}. Default: all thirteen built-in generals. Markdown generals need no entry.',
   schema: listOf(OfferSchema).prefault(GENERALS.map(({ name }) => name)),
   variables: [
     {

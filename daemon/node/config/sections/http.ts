@@ -4,8 +4,8 @@ import { PORTS } from '#protocols/names.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, listenHost, port, portNumber } from '../values.ts';
 
-const roleServerSchema = (role: 'aggregator' | 'orchestrator' | 'general') =>
-  z.strictObject({ port: port(PORTS[role]).describe(`HTTP port of the ${role}; 0 picks a free one.`) }).prefault({});
+const roleServerSchema = (role: 'aggregator' | 'orchestrator' | 'general', owner: string = `the ${role}`) =>
+  z.strictObject({ port: port(PORTS[role]).describe(`HTTP port of ${owner}; 0 picks a free one.`) }).prefault({});
 
 const schema = z
   .strictObject({
@@ -13,7 +13,7 @@ const schema = z
     port: portNumber.optional().describe('Fallback port, used if exactly one role of the node has no port configured.'),
     aggregator: roleServerSchema('aggregator'),
     orchestrator: roleServerSchema('orchestrator'),
-    general: roleServerSchema('general'),
+    general: roleServerSchema('general', 'a node that runs generals'),
     dashboard: z
       .strictObject({
         port: port(PORTS.dashboard).describe(
@@ -91,6 +91,12 @@ export const httpSection = {
       value: 'PORT',
       help: 'port of the dashboard',
     },
-    { name: 'general-port', key: 'http.general.port', parse: asNumber, value: 'PORT', help: 'port of the general' },
+    {
+      name: 'general-port',
+      key: 'http.general.port',
+      parse: asNumber,
+      value: 'PORT',
+      help: 'port of a node that runs generals',
+    },
   ],
 } as const satisfies Section;

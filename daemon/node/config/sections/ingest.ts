@@ -89,7 +89,7 @@ const schema = z
         'CIDR ranges of proxies in front of this node, like an Ingress. The source address is then taken from their X-Forwarded-For. Otherwise, everything that comes through a proxy counts as one source.',
       ),
     minFreeBytes: size('1GiB').describe(
-      'Minimum free disk space. Below it, webhooks get 503, but accepted work continues. Other roles stop earlier: an orchestrator stops dispatching below 1.2 times this value, and generals reject new tasks below 1.1 times.',
+      'Minimum free disk space. Below it, webhooks get 503, but accepted work continues. Other roles stop earlier: an orchestrator stops dispatching below 1.2 times this value, and a node that runs generals rejects new tasks below 1.1 times.',
     ),
     minFreeShare: z
       .number()

@@ -14,7 +14,7 @@ const schema = z
 
 export const issuesSection = {
   name: 'issues',
-  about: 'When the product owner reads an issue. Used by generals.',
+  about: 'When the product owner reads an issue. Used by nodes that run generals.',
   schema,
   variables: [],
   flags: [],

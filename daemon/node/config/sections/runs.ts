@@ -29,7 +29,7 @@ const RuleSchema = z.strictObject({
 export const runsSection = {
   name: 'runs',
   about:
-    'Repositories in which generals delegate their work to coding agents (docs/runs.md). Used by nodes with the role general. Default: none.',
+    'Repositories in which generals delegate their work to coding agents (docs/runs.md). Used by nodes that run generals. Default: none.',
   schema: listOf(RuleSchema).default([]).describe('Rules for repositories; the first match wins.'),
   variables: [],
   flags: [],

@@ -8,7 +8,7 @@ export const BACKTEST_COMMANDS: CommandTable = [
     name: 'backtest',
     summary: 'Measure how many of your past bugs a review would have caught',
     about:
-      'Finds fixes in the history of this checkout, reviews the commits that introduced their bugs as they were then, and has a model judge the remarks. Requires a model API key (OPENAI_API_KEY) but no daemon. Shows the estimated cost and asks before it spends. Continues where an interrupted run stopped. Never modifies the checkout. Exits with 6 if the result is incomplete. See docs/backtest.md.',
+      'Finds fixes in the history of this checkout, reviews the commits that introduced their bugs as they were then, and has a model judge the findings. Requires a model API key (OPENAI_API_KEY) but no daemon. Shows the estimated cost and asks before it spends. Continues where an interrupted run stopped. Never modifies the checkout. Exits with 6 if the result is incomplete. See docs/backtest.md.',
     operands: [{ name: 'fix', many: true, help: 'commit that fixed a bug (default: search the history)' }],
     options: [
       {
@@ -43,7 +43,7 @@ export const BACKTEST_COMMANDS: CommandTable = [
         name: 'judge',
         type: 'text',
         value: 'MODEL',
-        help: 'model that judges the remarks',
+        help: 'model that judges the findings',
         fallback: 'the model that reviews',
       },
       ...OUTPUT_OPTIONS,

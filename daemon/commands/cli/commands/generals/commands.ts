@@ -149,16 +149,16 @@ export const AGENTS_COMMANDS: CommandTable = [
   },
   {
     name: 'outcomes',
-    summary: 'Show the outcomes of remarks on pull requests',
+    summary: 'Show the outcomes of findings on pull requests',
     about:
-      'Counts the remarks of the whole organisation that were posted, fixed, resolved by people, objected to, withdrawn, or got a thumbs up or down, and the results of their proofs. See docs/outcomes.md.',
+      'Counts the findings of the whole organisation that were posted, fixed, resolved by people, objected to, withdrawn, or got a thumbs up or down, and the results of their proofs. See docs/outcomes.md.',
     options: [
       { name: 'by', type: 'text', choices: OUTCOME_GROUPS, value: 'WHAT', help: 'group by', fallback: 'general' },
       { name: 'since', type: 'text', value: 'DAY', help: 'start date (UTC), or a duration', fallback: '30d' },
       ...WATCHABLE_QUERY_OPTIONS,
     ],
     examples: [
-      ['mindmesh outcomes --by model --since 90d', "Compare the share of each model's remarks that was fixed"],
+      ['mindmesh outcomes --by model --since 90d', "Compare the share of each model's findings that was fixed"],
     ],
     load: () => import('./outcomes.ts'),
   },
