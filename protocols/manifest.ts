@@ -98,14 +98,20 @@ export const RESERVED_LABELS: readonly string[] = ['ready-for-dev', 'needs-clari
 
 /** Limits for one piece of work. */
 const BudgetSchema = z.strictObject({
-  /** Requests to the model. A higher limit allows deeper reading, and longer waits. */
-  turns: z.int().min(1).max(50).default(8),
-  /** Tokens of prompts and answers together. */
-  tokens: z.int().min(1_000).max(5_000_000).default(150_000),
-  /** Working time. Waits for people, or for the node to restart, do not count. */
-  seconds: z.int().min(5).max(3_600).default(300),
-  /** Whether each batch of a large diff has these limits to itself. */
-  perBatch: z.boolean().default(false),
+  turns: z.int().min(1).max(50).default(8).describe('The most model calls that one task may make.'),
+  tokens: z.int().min(1_000).max(5_000_000).default(150_000).describe('The most tokens that one task may use.'),
+  seconds: z
+    .int()
+    .min(5)
+    .max(3_600)
+    .default(300)
+    .describe('The longest time that one task may take. Time spent waiting for a person does not count.'),
+  perBatch: z
+    .boolean()
+    .default(false)
+    .describe(
+      'If `true`, each [batch of a large diff](docs/reviews.md#what-reviewers-read) gets the full budget. The built-in reviewers work this way.',
+    ),
 });
 export type Budget = z.infer<typeof BudgetSchema>;
 
@@ -115,19 +121,37 @@ const PathsSchema = z.array(z.string().min(1).max(200)).max(200);
 /** A reason for a specialist to read a change: one changed file meets all conditions. */
 const ReviewSignalSchema = z.strictObject({
   /** Completes "the change has". */
-  about: z.string().min(1).max(100),
-  paths: PathsSchema.default([]),
-  /** Source code without tests, or tests. */
-  kind: z.enum(['code', 'test']).optional(),
-  /** A new line contains one of these texts. */
-  adds: z.array(z.string().min(1).max(200)).min(1).max(200).optional(),
-  /** An added, removed or moved line contains one of these texts. */
-  changes: z.array(z.string().min(1).max(200)).min(1).max(200).optional(),
-  deleted: z.boolean().optional(),
-  /** The author of the pull request has no write permission. */
-  externalAuthor: z.boolean().optional(),
-  /** The general's fixed rules find a problem of at least this severity. */
-  ruleFinding: SeveritySchema.optional(),
+  about: z
+    .string()
+    .min(1)
+    .max(100)
+    .describe('The text that the review shows as the reason why the specialist joined. This key is not a condition.'),
+  paths: PathsSchema.default([]).describe(
+    'The file’s old or new path matches one of these patterns, which are written as in [`reviews.paths`](docs/reference/repository-settings.md#patterns).',
+  ),
+  kind: z.enum(['code', 'test']).optional().describe('The file is of this kind: `code` for source code, or `test`.'),
+  adds: z
+    .array(z.string().min(1).max(200))
+    .min(1)
+    .max(200)
+    .optional()
+    .describe('A new line contains one of these texts.'),
+  changes: z
+    .array(z.string().min(1).max(200))
+    .min(1)
+    .max(200)
+    .optional()
+    .describe('An added, removed or moved line contains one of these texts. Imports and indentation do not count.'),
+  deleted: z.boolean().optional().describe('The file is deleted.'),
+  externalAuthor: z
+    .boolean()
+    .optional()
+    .describe(
+      'The author of the change is not trusted. A bot whose branch is in the repository itself does not count as external.',
+    ),
+  ruleFinding: SeveritySchema.optional().describe(
+    'The general’s [fixed rules](docs/reviews.md#without-a-model), which need no model, find a problem of at least this severity in the file.',
+  ),
 });
 export type ReviewSignal = z.infer<typeof ReviewSignalSchema>;
 
@@ -136,44 +160,88 @@ export const GENERAL_NAME = /^[a-z0-9][a-z0-9-]{0,62}$/;
 /** `manifest.json` in a general's directory: everything about the general except its prompts. */
 export const ManifestSchema = z
   .strictObject({
-    name: z.string().regex(GENERAL_NAME, 'is not a valid general name: lower-case letters, digits and -'),
-    title: z.string().min(1),
-    /** Capabilities of the general. The capability strategy compares those that the configuration of a node states. */
-    specialisations: z.array(z.string().min(1)).min(1),
-    /** Suggested number of nodes per cluster. For information only: every node that offers the general serves it. */
-    replicas: z.int().positive().default(1),
-    /** Topics that its prompts ask the model to check. */
-    looksAt: z.array(z.string().min(1)).min(1),
+    name: z
+      .string()
+      .regex(GENERAL_NAME, 'is not a valid general name: lower-case letters, digits and -')
+      .describe('The general’s name, which must be the name of its directory.'),
+    title: z.string().min(1).describe('The name that is displayed to people.'),
+    specialisations: z
+      .array(z.string().min(1))
+      .min(1)
+      .describe(
+        'The general’s skills, as `mindmesh generals eval` uses them. A running node takes the specialisations from its own configuration instead.',
+      ),
+    replicas: z
+      .int()
+      .positive()
+      .default(1)
+      .describe(
+        'How many nodes of a cluster should run the general. This is only a note for people, and has no effect.',
+      ),
+    looksAt: z.array(z.string().min(1)).min(1).describe('The topics that the prompt asks the model to check.'),
     /** The changes that need its review. Other changes are skipped without calling a model. Default: all changes. */
     appliesTo: z
       .strictObject({
-        paths: PathsSchema,
-        /** A change with at least this many files is reviewed, whatever their paths. */
-        minFiles: z.int().positive().optional(),
+        paths: PathsSchema.describe(
+          'The general reviews the changes that match these patterns, which are written as in [`reviews.paths`](docs/reference/repository-settings.md#patterns). For other changes, no model is called.',
+        ),
+        minFiles: z
+          .int()
+          .positive()
+          .optional()
+          .describe('The general also reviews every change that has at least this many files, whatever their paths.'),
       })
       .optional(),
-    /** For a built-in specialist, replaces `appliesTo` if the code reviewer reads first (`routing.reviewers: one`). */
-    signals: z.array(ReviewSignalSchema).max(50).optional(),
-    /** Trust levels of the people whose events it processes. Default: all. */
+    signals: z
+      .array(ReviewSignalSchema)
+      .max(50)
+      .optional()
+      .describe(
+        'The [conditions](docs/reference/general-files.md#signals) under which one of the four built-in specialist reviewers joins a review. With `routing.reviewers: one`, they are used instead of `appliesTo`.',
+      ),
     trust: z
       .array(TrustSchema)
       .min(1)
-      .default([...TRUST_LEVELS]),
-    /** Tools that its agent may call. For an event of an untrusted author, only read-only tools are available (T6). */
-    tools: z.array(ToolNameSchema).default([]),
-    /** Writing tools that need a person's approval of the exact content, also when the answer itself is published. */
-    approval: z.array(ToolNameSchema).default([]),
-    output: OutputKindSchema.default('comment'),
-    /** The only labels that it may set. */
-    labels: z.array(z.string().min(1).max(50)).max(50).default([]),
-    /** JSON schema of the object `data` in its answer, for programs. */
-    data: z.record(z.string(), z.unknown()).optional(),
-    /** The service that answers in place of a model. Each node's configuration has its URL. */
+      .default([...TRUST_LEVELS])
+      .describe(
+        'The authors whose events the general handles: `owner`, `member`, `collaborator`, `stranger` or `bot`.',
+      ),
+    /** For an event of an untrusted author, only read-only tools are available (T6). */
+    tools: z
+      .array(ToolNameSchema)
+      .default([])
+      .describe('The [tools](docs/reference/general-files.md#tools) that the general may call.'),
+    /** Applies to tool calls, and also when the answer itself is published. */
+    approval: z
+      .array(ToolNameSchema)
+      .default([])
+      .describe(
+        'The kinds of writes whose exact text a [person must approve](docs/people.md#approvals) first: `comment`, `review`, `label` or `check_run`.',
+      ),
+    output: OutputKindSchema.default('comment').describe(
+      '[How the general’s findings are published](docs/generals.md#output-types).',
+    ),
+    labels: z
+      .array(z.string().min(1).max(50))
+      .max(50)
+      .default([])
+      .describe('The labels that the general may set. Without this list, it cannot set any label.'),
+    data: z
+      .record(z.string(), z.unknown())
+      .optional()
+      .describe(
+        'A JSON schema for structured data that the model returns with its answer. The data appears as `answer.data` in `mindmesh explain EVENT -o json` and in the response to `POST /process`.',
+      ),
     endpoint: z
       .string()
       .regex(GENERAL_NAME, 'must be the name of an entry in `endpoints` of mindmesh.yaml, not a URL')
-      .optional(),
-    modelClass: ModelClassSchema.default('small'),
+      .optional()
+      .describe(
+        'The [service](docs/services.md) that answers instead of a model. Each node’s configuration has its URL.',
+      ),
+    modelClass: ModelClassSchema.default('small').describe(
+      'The [class of models](docs/models.md) that is tried first: `small` or `large`.',
+    ),
     budget: BudgetSchema.prefault({}),
   })
   .superRefine(({ output, tools, approval, labels, data }, ctx) => {

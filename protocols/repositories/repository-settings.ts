@@ -74,12 +74,13 @@ export const MAX_INSTRUCTION_CHARS = 4_000;
 const InstructionSchema = z.preprocess(
   (value) => (typeof value === 'string' ? { text: value } : value),
   z.strictObject({
-    paths: boundedPaths.prefault([]),
+    paths: boundedPaths.prefault([]).describe('The instruction applies only to changes of these files.'),
     text: z
       .string()
       .trim()
       .min(1, 'must not be empty')
-      .max(MAX_INSTRUCTION_CHARS, `is longer than ${MAX_INSTRUCTION_CHARS} characters`),
+      .max(MAX_INSTRUCTION_CHARS, `is longer than ${MAX_INSTRUCTION_CHARS} characters`)
+      .describe('The instruction. An entry that is a plain string counts as its `text`.'),
   }),
 );
 
@@ -93,8 +94,11 @@ const SpecialistSchema = z.preprocess(
     general: z
       .string()
       .transform(parseGeneralName)
-      .refine((name) => SPECIALISTS.includes(name), NOT_A_SPECIALIST_MESSAGE),
-    paths: boundedPaths.prefault([]),
+      .refine((name) => SPECIALISTS.includes(name), NOT_A_SPECIALIST_MESSAGE)
+      .describe(
+        'The specialist: `security`, `architecture`, `quality-assurance` or `deployment`. An entry that is a plain name counts as its `general`.',
+      ),
+    paths: boundedPaths.prefault([]).describe('The specialist joins only for changes of these files.'),
   }),
 );
 
@@ -103,36 +107,64 @@ export const ALLOW_IN_TESTS_FIX =
   'To let tests and agents read an excluded file, list it in `reviews.allowInTests` next to its exclusion: in `.mindmesh.yaml`, or in the organisation’s defaults.';
 
 const ReviewsSchema = z.strictObject({
-  enabled: z.boolean(),
-  /** Base branches of pull requests. */
-  branches,
-  paths: boundedPaths,
-  /** Lifts the exclusions in the same place for sandboxes and coding agents. With a `!`, a copied line would allow all else. */
-  allowInTests: boundedPaths.refine((all) => !all.some((each) => each.startsWith('!')), {
-    error: 'has a pattern with !: list the files to allow, without it',
-  }),
-  labels,
-  /** Logins. */
-  authors,
-  drafts: z.boolean(),
-  /** After the first review, pushes are read only while a serious finding is open. */
-  once: z.boolean(),
-  /** Findings below this severity are hidden. */
-  severity: z.enum(SEVERITIES),
-  show: z.enum(['summary', 'lines', 'both']),
-  /** Findings of this severity or higher are proved with a test. Absent: only on request. */
-  prove: z.preprocess((value) => (isNever(value) ? undefined : value), z.enum(SEVERITIES).optional()),
-  /** 0: never. */
-  pauseAfterCommits: z.preprocess((value) => (isNever(value) ? 0 : value), z.int().nonnegative()),
-  /** Specialists that read a change without a signal. */
-  specialists: listOf(SpecialistSchema),
-  instructions: listOf(InstructionSchema),
-  /** Language of the remarks. It goes into the prompt unfenced, so it must be too short for an instruction. */
+  enabled: z
+    .boolean()
+    .describe('With `false`, mindmesh reviews a pull request only when somebody comments `/mindmesh review`.'),
+  branches: branches.describe('Only pull requests into these branches are reviewed.'),
+  paths: boundedPaths.describe(
+    'Only these files are reviewed. A pull request that changes none of them gets no review.',
+  ),
+  /** With a `!`, a line copied from `paths` would allow all other files. */
+  allowInTests: boundedPaths
+    .refine((all) => !all.some((each) => each.startsWith('!')), {
+      error: 'has a pattern with !: list the files to allow, without it',
+    })
+    .describe(
+      'Excluded files that [tests, commands and coding agents may read](docs/what-a-model-sees.md#tests-and-coding-agents). It lifts only the exclusions that are written in the same place, and takes no `!` pattern.',
+    ),
+  labels: labels.describe(
+    'Selects the pull requests to review by their labels. For example, `"!wip"` skips those with the label `wip`.',
+  ),
+  authors: authors.describe(
+    'Selects the pull requests to review by the login of their author. You can write a bot’s login with or without `[bot]`. Whoever pushes to the pull request counts as an author too.',
+  ),
+  drafts: z.boolean().describe('With `false`, draft pull requests are not reviewed.'),
+  once: z
+    .boolean()
+    .describe(
+      'With `true`, a pull request is [reviewed once](docs/reviews.md#review-once), and later pushes are reviewed only while a `high` or `critical` finding is open. Drafts are then skipped too.',
+    ),
+  severity: z
+    .enum(SEVERITIES)
+    .describe(
+      'Findings below this severity are not shown. The values are `info`, `low`, `medium`, `high` and `critical`.',
+    ),
+  show: z
+    .enum(['summary', 'lines', 'both'])
+    .describe(
+      'With `both`, mindmesh posts a summary and comments on the lines. With `summary`, it posts only the summary. With `lines`, it comments on the lines, and adds a summary only if the review is incomplete or a reviewer advises against shipping the change.',
+    ),
+  prove: z
+    .preprocess((value) => (isNever(value) ? undefined : value), z.enum(SEVERITIES).optional())
+    .describe('mindmesh tries to [prove findings with a test](docs/proof.md) if they have at least this severity.'),
+  pauseAfterCommits: z
+    .preprocess((value) => (isNever(value) ? 0 : value), z.int().nonnegative())
+    .describe(
+      'If a pull request has more commits than this, further pushes are not reviewed automatically. The check `mindmesh` then stays pending until somebody comments `/mindmesh review`.',
+    ),
+  specialists: listOf(SpecialistSchema).describe(
+    'The [specialist reviewers](docs/reviews.md#choose-the-reviewers) that join every review.',
+  ),
+  instructions: listOf(InstructionSchema).describe('Your own instructions for the reviewers.'),
+  /** The value goes into the prompt unfenced, so it must be too short for an instruction. */
   language: z
     .string()
     .trim()
     .regex(/^\p{L}[\p{L}\p{M}\d ()_-]{1,29}$/u, 'is not a language like German or pt-BR')
-    .optional(),
+    .optional()
+    .describe(
+      'The language in which findings and summaries are written, such as `German` or `pt-BR`. Headings stay in English.',
+    ),
 });
 
 /** The keys of `reviews` that one file sets. */
@@ -174,7 +206,6 @@ const TestSchema = z.preprocess(
     return typeof value === 'string' ? { command: value } : value;
   },
   z.strictObject({
-    /** Relative to the root of the repository, which is `.`. */
     folder: z
       .string()
       .max(200, INVALID_FOLDER_MESSAGE)
@@ -186,8 +217,11 @@ const TestSchema = z.preprocess(
             .filter((part) => part !== '' && part !== '.')
             .join('/') || '.',
       )
-      .default('.'),
-    command: CommandSchema.refine((text) => !SWITCH_VALUE.test(text), NOT_A_COMMAND_MESSAGE),
+      .default('.')
+      .describe('The directory in which the command runs. `.` is the root of the repository.'),
+    command: CommandSchema.refine((text) => !SWITCH_VALUE.test(text), NOT_A_COMMAND_MESSAGE).describe(
+      'The shell command that runs the tests.',
+    ),
   }),
 );
 
@@ -212,20 +246,37 @@ const BranchPrefixSchema = z
 /** Settings that a repository's maintainers choose for the mesh. */
 export const RepositorySettingsSchema = z.strictObject({
   reviews: WrittenReviewsSchema.prefault({}),
-  /** In which the tests run, where the sandbox is a Job. Default: the official image of the language. */
-  image: ImageSchema.optional(),
-  services: ServicesSchema,
-  /** Shell commands that run before the tests. */
+  image: ImageSchema.optional().describe(
+    'The [image](docs/developer-tests.md#use-your-own-image) in which tests run in Kubernetes.',
+  ),
+  services: ServicesSchema.describe(
+    '[Servers that the tests need](docs/developer-tests.md#start-a-service-for-tests), such as a database. They run beside the tests in Kubernetes.',
+  ),
   setup: listOf(CommandSchema)
     .refine((all) => all.length <= MAX_SETUP_COMMANDS, `has more than ${MAX_SETUP_COMMANDS} commands`)
-    .prefault([]),
-  tests: z.preprocess(asTests, listOf(TestSchema).prefault([])),
-  /** What the developer's drafts start from and target. Default: the default branch. */
-  baseBranch: z.string().trim().pipe(RunBranchSchema).optional(),
-  /** Replaces `feature/` and `bugfix/` in the branch names of drafts. */
-  branchPrefix: BranchPrefixSchema.optional(),
-  /** Commits of agents get the trailer `Signed-off-by`. templates/run/branch.sh.hbs reads this key too. */
-  signOff: z.boolean().optional(),
+    .prefault([])
+    .describe('[Shell commands](docs/developer-tests.md#set-the-test-commands) that run before the tests.'),
+  tests: z
+    .preprocess(asTests, listOf(TestSchema).prefault([]))
+    .describe(
+      'A list of test commands. You can also map directories to commands, as in `web: npm test`, or give a single command for the whole repository.',
+    ),
+  baseBranch: z
+    .string()
+    .trim()
+    .pipe(RunBranchSchema)
+    .optional()
+    .describe(
+      'The branch into which the [developer](docs/developer.md) agent opens its pull requests, and whose code the [product owner](docs/developer.md#the-product-owner) agent reads. On a branch other than the default one, the product owner cannot use the tool `search_code`. GitHub does not close an issue when its pull request is merged into such a branch.',
+    ),
+  branchPrefix: BranchPrefixSchema.optional().describe(
+    'The prefix of the names of the branches that the developer creates. [Coding agents](docs/runs.md) ignore this key.',
+  ),
+  /** templates/run/branch.sh.hbs reads this key too. */
+  signOff: z
+    .boolean()
+    .optional()
+    .describe('With `true`, agents [add `Signed-off-by`](docs/developer.md#give-it-guidelines) to their commits.'),
 });
 export type RepositorySettings = z.infer<typeof RepositorySettingsSchema> & { reviews: typeof DEFAULT_REVIEWS };
 

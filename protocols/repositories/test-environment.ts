@@ -20,13 +20,23 @@ const DEFAULT_SERVICE_USER = 999;
 const text = z.preprocess((value) => (/^(?:number|boolean)$/.test(typeof value) ? String(value) : value), z.string());
 
 const ServiceSchema = z.strictObject({
-  image: ImageSchema,
-  /** Tests start when it accepts connections on localhost. */
-  port: z.int('is required: the port on which the service listens, like 5432').min(1).max(65_535),
-  env: z.record(z.string().regex(/^[A-Za-z_][\w.-]*$/, 'is not the name of a variable'), text).prefault({}),
-  /** Replace the image's command, after its entry point. */
-  args: listOf(text).prefault([]),
-  user: z.int().min(1, 'must not be root').max(2_147_483_647).default(DEFAULT_SERVICE_USER),
+  image: ImageSchema.describe('The image of the service.'),
+  port: z
+    .int('is required: the port on which the service listens, like 5432')
+    .min(1)
+    .max(65_535)
+    .describe('The tests start when this port accepts connections on `localhost`.'),
+  env: z
+    .record(z.string().regex(/^[A-Za-z_][\w.-]*$/, 'is not the name of a variable'), text)
+    .prefault({})
+    .describe('The environment variables of the service.'),
+  args: listOf(text).prefault([]).describe('Arguments that replace the image’s command, and follow its entry point.'),
+  user: z
+    .int()
+    .min(1, 'must not be root')
+    .max(2_147_483_647)
+    .default(DEFAULT_SERVICE_USER)
+    .describe('The numeric id of the user that runs the service. It must not be root.'),
 });
 /** A server that runs beside a repository's tests. */
 export type TestService = z.infer<typeof ServiceSchema>;

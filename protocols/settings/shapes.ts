@@ -9,6 +9,20 @@ export function getTypeHint(schema: z.ZodType): string | undefined {
     .find((takes) => takes !== undefined);
 }
 
+/** Returns the text of `describe`, or an empty string if the schema has none. */
+export function getDescription(schema: z.ZodType): string {
+  return listLayers(schema).find((layer) => layer.description !== undefined)?.description ?? '';
+}
+
+/** Returns the default in the notation of the file; undefined if there is none. */
+export function getDefault(schema: z.ZodType): unknown {
+  return listLayers(schema)
+    .map((layer) =>
+      layer instanceof z.ZodDefault || layer instanceof z.ZodPrefault ? layer.def.defaultValue : undefined,
+    )
+    .find((value) => value !== undefined);
+}
+
 export function getShape(schema: z.ZodType): Readonly<Record<string, z.ZodType>> | undefined {
   const core = unwrapSchema(schema);
   return core instanceof z.ZodObject ? core.shape : undefined;

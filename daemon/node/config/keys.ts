@@ -1,5 +1,12 @@
 import * as z from 'zod';
-import { getItemSchema, getTypeHint, listLayers, listSchemaKeys, unwrapSchema } from '#protocols/settings/shapes.ts';
+import {
+  getDefault,
+  getDescription,
+  getItemSchema,
+  getTypeHint,
+  listSchemaKeys,
+  unwrapSchema,
+} from '#protocols/settings/shapes.ts';
 import { SECTIONS } from './config.ts';
 import type { Flag, Variable } from './section.ts';
 
@@ -31,13 +38,9 @@ export function listAllKeys(): readonly KeyInfo[] {
 function buildKeyInfo(key: string, schema: z.ZodType): KeyInfo {
   return {
     key,
-    help: listLayers(schema).find((layer) => layer.description !== undefined)?.description ?? '',
+    help: getDescription(schema),
     takes: describeTakes(schema),
-    fallback: listLayers(schema)
-      .map((layer) =>
-        layer instanceof z.ZodDefault || layer instanceof z.ZodPrefault ? layer.def.defaultValue : undefined,
-      )
-      .find((value) => value !== undefined),
+    fallback: getDefault(schema),
     variables: SECTIONS.flatMap(({ variables }) => variables.filter((variable) => variable.key === key)),
     flags: SECTIONS.flatMap(({ flags }) => flags.filter((flag) => flag.key === key)),
   };

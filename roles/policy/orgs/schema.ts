@@ -47,35 +47,55 @@ const ruleName = z
   .regex(/^[\w.-]{1,63}$/, 'is not a valid rule name: use at most 63 letters, digits and . _ -');
 
 const ShareRuleSchema = z.strictObject({
-  name: ruleName.optional(),
-  kinds: nonEmptyList(KindSchema).optional(),
-  repositories: repositories.optional(),
-  labels: labels.optional(),
-  severity: nonEmptyList(SeveritySchema).optional(),
-  /** Generals of the other org. */
-  generals: nonEmptyList(generalNameSchema).optional(),
+  name: ruleName.optional().describe('The name by which decisions refer to the rule. It must be unique in its list.'),
+  kinds: nonEmptyList(KindSchema)
+    .optional()
+    .describe('A [condition](docs/organisations.md#how-rules-decide) on the event’s kind.'),
+  repositories: repositories
+    .optional()
+    .describe('A [condition](docs/organisations.md#how-rules-decide) on the event’s repository.'),
+  labels: labels.optional().describe('A [condition](docs/organisations.md#how-rules-decide) on the event’s labels.'),
+  severity: nonEmptyList(SeveritySchema)
+    .optional()
+    .describe('A [condition](docs/organisations.md#how-rules-decide) on the event’s severity.'),
+  generals: nonEmptyList(generalNameSchema)
+    .optional()
+    .describe(
+      'A [condition](docs/organisations.md#how-rules-decide) on the partner’s general that would get the event.',
+    ),
   fields: listOf(
     z.enum(SHARED_PARTS, {
       error: `must be one of ${SHARED_PARTS.join(', ')}; title, kind, severity and time are always shared`,
     }),
-  ).default([]),
-  private: z.boolean().default(false),
-  /** Findings of the other org are shown on the pull request. */
-  publish: z.boolean().default(false),
-  /** A coding agent of the other org may read the repository while it works on a task. */
-  code: z.boolean().default(false),
-  /** Shares the diff of a pull request with its event. No default, which would change the digest of every policy. */
-  diff: z.boolean().optional(),
+  )
+    .default([])
+    .describe('The [parts of the event](docs/organisations.md#what-data-leaves-your-organisation) to send.'),
+  private: z.boolean().default(false).describe('Whether the rule matches private events as well as public ones.'),
+  publish: z
+    .boolean()
+    .default(false)
+    .describe(
+      'Whether the partner’s findings are shown on the pull request, and [count for its check](docs/organisations.md#reviews-of-pull-requests).',
+    ),
+  code: z.boolean().default(false).describe('Whether the partner’s coding agent may read the repository.'),
+  /** Has no default, which would change the digest of every policy. */
+  diff: z
+    .boolean()
+    .optional()
+    .describe('Whether the partner may read the [diff](docs/organisations.md#share-the-diff).'),
 });
 
 const AcceptRuleSchema = z.strictObject({
-  name: ruleName.optional(),
-  /** Generals of this org. */
-  generals: nonEmptyList(generalNameSchema),
-  kinds: nonEmptyList(KindSchema).optional(),
-  approval: z.enum(['person', 'none']).default('person'),
-  /** The developer may have a coding agent do the work, in a run of this org. */
-  runs: z.boolean().default(false),
+  name: ruleName.optional().describe('The name by which decisions refer to the rule. It must be unique in its list.'),
+  generals: nonEmptyList(generalNameSchema).describe('The names of your generals that the partner may use.'),
+  kinds: nonEmptyList(KindSchema)
+    .optional()
+    .describe('A [condition](docs/organisations.md#how-rules-decide) on the event’s kind.'),
+  approval: z
+    .enum(['person', 'none'])
+    .default('person')
+    .describe('With `person`, one of your people must approve each task first. With `none`, no approval is needed.'),
+  runs: z.boolean().default(false).describe('Whether your coding agent may do the partner’s task.'),
 });
 
 const HOST_AND_PORT = /^(?:\[([\da-fA-F:.]+)\]|([A-Za-z0-9](?:[\w.-]*\w)?\.?))(?::(\d{1,5}))?$/;
@@ -94,37 +114,56 @@ const address = z.string().transform((text, ctx) => {
 const amount = z.int().nonnegative();
 
 const OrgSchema = z.strictObject({
-  keys: nonEmptyList(z.string().regex(/^[\w-]{43}$/, 'is not a valid root key: expected 43 letters, digits, - and _')),
-  network: z.string().min(1).max(64).optional(),
-  addresses: listOf(address).default([]),
-  share: listOf(ShareRuleSchema).default([]),
-  accept: listOf(AcceptRuleSchema).default([]),
+  keys: nonEmptyList(
+    z.string().regex(/^[\w-]{43}$/, 'is not a valid root key: expected 43 letters, digits, - and _'),
+  ).describe('The partner’s public root keys.'),
+  network: z.string().min(1).max(64).optional().describe('The partner’s network name.'),
+  addresses: listOf(address).default([]).describe('The partner’s orchestrators, as `HOST[:PORT]`.'),
+  share: listOf(ShareRuleSchema)
+    .default([])
+    .describe('The [rules](docs/organisations.md#how-rules-decide) for the events that you send.'),
+  accept: listOf(AcceptRuleSchema).default([]).describe('The rules for the tasks that you accept.'),
   quota: z
     .strictObject({
-      offers: amount.default(1_000),
-      bytes: sizeInBytes.prefault('100MiB'),
-      tokens: amount.optional(),
-      usd: z.number().nonnegative().optional(),
+      offers: amount
+        .default(1_000)
+        .describe(
+          'The [daily limit](docs/organisations.md#quotas) on the number of tasks that you do for the partner.',
+        ),
+      bytes: sizeInBytes.prefault('100MiB').describe('The daily limit on the total size of those tasks.'),
+      tokens: amount.optional().describe('The daily limit on the tokens that those tasks use.'),
+      usd: z.number().nonnegative().optional().describe('The daily limit on the cost of those tasks, in US dollars.'),
     })
     .prefault({}),
-  keepDays: z.int().min(1).max(3_650).default(7),
+  keepDays: z
+    .int()
+    .min(1)
+    .max(3_650)
+    .default(7)
+    .describe(
+      'The number of days for which you [keep the text of the partner’s tasks](docs/organisations.md#what-you-keep-of-a-partner).',
+    ),
 });
 
-const exampleFields = { org: z.string(), kind: KindSchema, general: generalNameSchema };
+const exampleFields = {
+  org: z.string().describe('The name of the partner.'),
+  kind: KindSchema.describe('The kind of the event.'),
+  general: generalNameSchema.describe('The general that would get the event.'),
+};
 
 const TestSchema = z
   .strictObject({
     share: z
       .strictObject({
         ...exampleFields,
-        repository: z.string().default(''),
-        labels: listOf(z.string()).default([]),
-        severity: SeveritySchema.optional(),
-        private: z.boolean().default(false),
+        repository: z.string().default('').describe('The repository of the event.'),
+        labels: listOf(z.string()).default([]).describe('The labels of the event.'),
+        severity: SeveritySchema.optional().describe('The severity of the event.'),
+        private: z.boolean().default(false).describe('Whether the event is private.'),
       })
       .optional(),
     accept: z.strictObject(exampleFields).optional(),
-    expect: z.enum(['allow', 'deny']),
+    expect: z.enum(['allow', 'deny']).describe('The decision that your rules must reach: `allow` or `deny`.'),
   })
   .refine(
     ({ share, accept }) => (share === undefined) !== (accept === undefined),
@@ -134,8 +173,15 @@ export type PolicyTest = z.output<typeof TestSchema>;
 
 /** Schema of `orgs.yaml`. */
 export const OrgsFileSchema = z.strictObject({
-  orgs: z.record(z.string(), OrgSchema).default({}),
-  tests: listOf(TestSchema).default([]),
+  orgs: z
+    .record(z.string(), OrgSchema)
+    .default({})
+    .describe('Maps the name of each partner to [its keys](docs/reference/orgs-yaml.md#keys-of-a-partner).'),
+  tests: listOf(TestSchema)
+    .default([])
+    .describe(
+      'Example events that your rules must allow or deny. Each entry has either `share`, for an event that you would send, or `accept`, for one that a partner would send.',
+    ),
 });
 export type OrgsFile = z.output<typeof OrgsFileSchema>;
 
