@@ -1,3 +1,4 @@
+import { KINDS } from '#protocols/events/event-constants.ts';
 import { renderCommonKeys } from './common-keys.ts';
 import { SECTIONS } from './config.ts';
 import { ENVIRONMENT, OTHER_VARIABLES } from './environment.ts';
@@ -26,6 +27,7 @@ export function renderReference(): string {
     '## Sections',
     renderTable(['Section', 'Purpose'], overview),
     SYNTAX,
+    EVENT_KINDS,
     ...sections,
     renderVariables(),
     renderFlags(),
@@ -108,11 +110,21 @@ printed.
 
 \`~\` and \`$HOME\` stand for the home directory of the user that runs the node.`;
 
+const EVENT_KINDS = `### Event kinds
+
+Every event has one of these kinds: ${KINDS.map(inlineCode).join(', ')}.`;
+
+/** The pages list the event kinds once, and link to that list wherever they are the choices. */
+export function areEventKinds(choices: readonly string[]): boolean {
+  return choices.join() === KINDS.join();
+}
+
 function renderKey({ key, help, takes, fallback, variables, flags }: KeyInfo): string {
   const [, list = '', values = ''] = /^(list of )?(\w+(?: \| \w+)+)$/.exec(takes) ?? [];
   const choices = values === '' ? [] : values.split(' | ');
+  const named = areEventKinds(choices) ? '[event kinds](#event-kinds)' : choices.map(inlineCode).join(', ');
   const facts = {
-    Type: choices.length === 0 ? inlineCode(takes) : `${list || 'one of '}${choices.map(inlineCode).join(', ')}`,
+    Type: choices.length === 0 ? inlineCode(takes) : `${list || 'one of '}${named}`,
     Default: fallback === undefined ? '' : inlineCode(formatDefault(fallback)),
     Variable: variables.map(({ name }) => inlineCode(name)).join(', '),
     Flag: flags.map(({ name }) => inlineCode(`--${name}`)).join(', '),

@@ -1,6 +1,13 @@
 // Renders docs/commands.md from the command tree that `--help` uses.
 import type { Command, Option } from '../../../daemon/commands/cli/command.ts';
-import { BY, CURSOR, LIMIT, WATCHABLE_QUERY_OPTIONS } from '../../../daemon/commands/cli/commands/options.ts';
+import {
+  BY,
+  CURSOR,
+  DAEMON_OPTIONS,
+  LIMIT,
+  QUERY_OPTIONS,
+  WATCHABLE_QUERY_OPTIONS,
+} from '../../../daemon/commands/cli/commands/options.ts';
 import { TOPICS } from '../../../daemon/commands/cli/commands.ts';
 import { EXIT, REVIEW_EXIT } from '../../../daemon/commands/cli/exit-codes.ts';
 import { type CommandNode, findNode } from '../../../daemon/commands/cli/parser/command-tree.ts';
@@ -11,8 +18,18 @@ import {
   getOptionHelp,
 } from '../../../daemon/commands/cli/parser/help.ts';
 import { inlineCode, renderTable, toMarkdown } from '../../../daemon/node/config/markdown.ts';
+import { areEventKinds } from '../../../daemon/node/config/reference.ts';
 
 const COMMON_OPTIONS: readonly Option[] = [...WATCHABLE_QUERY_OPTIONS, LIMIT, CURSOR, BY];
+
+/** The largest group comes first, because a command names the first one that it takes whole. */
+const OPTION_GROUPS: readonly (readonly [name: string, options: readonly Option[]])[] = [
+  ['watch options', WATCHABLE_QUERY_OPTIONS],
+  ['query options', QUERY_OPTIONS],
+  ['connection options', DAEMON_OPTIONS],
+];
+
+const AND = new Intl.ListFormat('en-GB');
 
 const EXIT_CODES = { ...EXIT, ...REVIEW_EXIT };
 const EXIT_MEANINGS: Readonly<Record<string, string>> = {
@@ -55,6 +72,11 @@ export function renderCommands(): string {
     '## Common options',
     CONNECTING,
     renderOptions(COMMON_OPTIONS),
+    'Each command below says which of these options it takes. Most take one of three groups:',
+    renderTable(
+      ['Group', 'Options'],
+      OPTION_GROUPS.toReversed().map(([name, options]) => [name, options.map(formatFlag).join(', ')]),
+    ),
     '## Exit codes',
     renderTable(['Code', 'Meaning'], exits),
     '[Errors](errors.md) lists the error messages and their fixes.',
@@ -81,21 +103,38 @@ function renderNode(node: CommandNode): string[] {
 function renderDetails({ about, operands = [], options = [], takesConfig, examples = [] }: Command): string[] {
   const operandRows = operands.map((each) => [inlineCode(each.name.toUpperCase()), toMarkdown(getOperandHelp(each))]);
   const own = options.filter((option) => !COMMON_OPTIONS.includes(option));
-  const common = options.filter((option) => COMMON_OPTIONS.includes(option)).map(({ name }) => inlineCode(`--${name}`));
+  const common = options.filter((option) => COMMON_OPTIONS.includes(option));
   return [
     about === undefined ? [] : toMarkdown(about),
     operandRows.length > 0 ? renderTable(['Argument', 'Description'], operandRows) : [],
     own.length > 0 ? renderOptions(own) : [],
-    common.length > 0 ? `[Common options](#common-options): ${common.join(', ')}.` : [],
+    common.length > 0 ? renderCommonOptions(common) : [],
     takesConfig ? 'This command also takes the [configuration flags](configuration.md#flags-of-mindmesh-run).' : [],
     ...examples.map(([line, what]) => [`${toMarkdown(what)}:`, fence('sh', line)]),
   ].flat();
 }
 
+function renderCommonOptions(options: readonly Option[]): string {
+  const group = OPTION_GROUPS.find(([, members]) => members.every((member) => options.includes(member)));
+  const [name, members] = group ?? [];
+  const flags = options.filter((option) => !members?.includes(option)).map(formatFlag);
+  const parts =
+    name === undefined
+      ? flags.map((flag) => `[${flag}](#common-options)`)
+      : [`the [${name}](#common-options)`, ...flags];
+  return `This command takes ${AND.format(parts)}.`;
+}
+
+function formatFlag({ name }: Option): string {
+  return inlineCode(`--${name}`);
+}
+
 function renderOptions(options: readonly Option[]): string {
   const rows = options.map((option) => [
     inlineCode(`${option.short === undefined ? '' : `-${option.short}, `}--${formatOptionName(option)}`),
-    toMarkdown(getOptionHelp(option)),
+    areEventKinds(option.choices ?? [])
+      ? `${toMarkdown(getOptionHelp({ ...option, choices: undefined }))}; see [Event kinds](configuration.md#event-kinds)`
+      : toMarkdown(getOptionHelp(option)),
   ]);
   return renderTable(['Option', 'Description'], rows);
 }

@@ -10,12 +10,20 @@ function findSection(heading: string): string {
   return PAGE.split(/^#{2,3} /m).find((section) => section.startsWith(`${heading}\n`)) ?? '';
 }
 
+/** Replaces the link to a group of common options with the options that the page lists for it. */
+function expandGroup(section: string): string {
+  return section.replace(
+    /\[(\w+ options)\]\(#common-options\)/,
+    (_, group: string) => new RegExp(`^\\| ${group} \\| (.*)`, 'm').exec(findSection('Common options'))?.[1] ?? '',
+  );
+}
+
 test('scripts / commands / every command has a section with its arguments, options and examples', () => {
   const missing = COMMANDS.flatMap(({ name, operands = [], options = [], examples = [], takesConfig }) => {
-    const section = findSection(`mindmesh ${name}`);
+    const section = expandGroup(findSection(`mindmesh ${name}`));
     const patterns = [
       ...operands.map((operand) => `^\\| \`${operand.name.toUpperCase()}\` `),
-      ...options.map((option) => `^(\\| \`(-\\w, )?|\\[Common options.*\`)--${option.name}[ \`]`),
+      ...options.map((option) => `^(\\| \`(-\\w, )?|This command takes .*\`)--${option.name}[ \`]`),
     ];
     const texts = [
       `\`\`\`text\nmindmesh ${name}`,
