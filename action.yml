@@ -8,7 +8,7 @@ inputs:
     description: Reviews the commits of the checkout that are not in this branch or commit, instead of the pull request.
     required: false
   post:
-    description: Posts the review on the pull request. Requires the permission `pull-requests` to be `write`.
+    description: Posts the review on the pull request. Requires the permission `pull-requests` to be `write`. Cannot be combined with `base`.
     default: 'false'
   fail-on:
     description: Fails if a defect has at least this severity (info, low, medium, high or critical).
@@ -29,7 +29,7 @@ inputs:
     description: Token that reads the pull request, and posts the review.
     default: ${{ github.token }}
   cache:
-    description: Keeps the built program and earlier results in the repository's Actions cache (true, false or auto). With `auto`, only if the program must be built, so not for the tag of a release.
+    description: Keeps the built program and earlier results in the repository's Actions cache (true, false or auto). With `auto`, it does so only if the program must be built, so not for the tag of a release.
     default: auto
 
 runs:
