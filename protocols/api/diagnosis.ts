@@ -1,7 +1,7 @@
 import type { Answer } from '../work/result.ts';
 import type { ReviewUsage } from './review.ts';
 
-/** The output of `mindmesh diagnose`: docs/diagnose.md. Its texts are masked, but untrusted. */
+/** The output of `mindmesh diagnose`: docs/reference/formats.md. Its texts are masked, but untrusted. */
 export interface DiagnosisView {
   /** `partial`: something was not read, or the model did not finish. */
   readonly state: 'complete' | 'partial';
