@@ -69,7 +69,7 @@ export const COMMANDS = {
       {
         args: 'QUESTION',
         effect: 'Answers a question. You can also mention the account of mindmesh in your question',
-        page: 'conversations.md',
+        page: 'reviews.md#ask-a-question',
       },
     ],
     parse: (args) => (args === '' ? undefined : {}),
@@ -177,7 +177,7 @@ export const COMMANDS = {
   },
   forget: {
     forms: [
-      { args: 'ID', effect: 'Deletes a lesson learned in this repository', page: 'conversations.md#teach-a-lesson' },
+      { args: 'ID', effect: 'Deletes a lesson learned in this repository', page: 'reviews.md#teach-a-lesson' },
     ],
     parse: parseForget,
     who: 'approvers',
