@@ -45,7 +45,7 @@ export function unwrapSchema(schema: z.ZodType): z.ZodType {
 }
 
 /** Returns a schema and what it wraps: defaults, optionals, and the input side of transforms. */
-export function listLayers(schema: z.ZodType): z.ZodType[] {
+function listLayers(schema: z.ZodType): z.ZodType[] {
   const inner = unwrap(schema);
   return inner instanceof z.ZodType ? [schema, ...listLayers(inner)] : [schema];
 }

@@ -176,9 +176,7 @@ export const COMMANDS = {
     who: 'approvers',
   },
   forget: {
-    forms: [
-      { args: 'ID', effect: 'Deletes a lesson learned in this repository', page: 'reviews.md#teach-a-lesson' },
-    ],
+    forms: [{ args: 'ID', effect: 'Deletes a lesson learned in this repository', page: 'reviews.md#teach-a-lesson' }],
     parse: parseForget,
     who: 'approvers',
   },

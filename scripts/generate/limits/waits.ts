@@ -53,11 +53,7 @@ export const WAIT_LIMITS: Limits = {
       'The work waits for the forge, without using an attempt.',
     ],
     ['Git command', duration(GIT_TIME_MS), 'The task is retried.'],
-    [
-      'Silence of a model',
-      '`model.timeout`',
-      'The task [waits or is retried](models.md#outages-and-slow-answers).',
-    ],
+    ['Silence of a model', '`model.timeout`', 'The task [waits or is retried](models.md#outages-and-slow-answers).'],
     ['Request for embeddings', '`embeddings.timeout`', 'Code search uses keywords only.'],
     ['Request to an MCP server', 'its `timeout`', 'The call fails.'],
     ['Request to Kubernetes, Prometheus', durations(KUBE_TIMEOUT_MS, PROMETHEUS_TIMEOUT_MS), 'The call fails.'],
