@@ -70,7 +70,7 @@ describe('the demo, with the installed program', () => {
   it('e2e / demo / the sample alert is diagnosed from the sample cluster, and its link names the incident', () => {
     const cause = /shop\/orders has 0 of 1 Pod ready.*OOMKilled.*memory was 512Mi, is 64Mi/s;
     assert.match(demo.stdout(), cause);
-    const [, subject = ''] = /the incident: http:\S+\/ui\/results\/(\S+)$/m.exec(demo.stdout()) ?? assert.fail();
+    const [, subject = ''] = /^ +incident +http:\S+\/ui\/results\/(\S+)$/m.exec(demo.stdout()) ?? assert.fail();
     assert.match(
       type(`mindmesh explain ${decodeURIComponent(subject)} --node orchestrator`),
       /SampleOrdersDown.*OOMKilled/s,

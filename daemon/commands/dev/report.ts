@@ -54,8 +54,13 @@ export async function renderReport(
   { pull, alert }: { readonly pull?: ExplainView; readonly alert?: ExplainView },
   command: string,
 ): Promise<string> {
+  const incident: [string, string][] =
+    alert === undefined
+      ? []
+      : [['incident', `${report.dashboard.url}/ui/results/${encodeURIComponent(alert.subject)}`]];
   const rows: [string, string][] = [
     ['dashboard', report.dashboard.link],
+    ...incident,
     ['webhooks', `${report.aggregator.url}/webhook/github`],
     ['stats', `${report.aggregator.url}/stats`],
     ['orchestrator', `${report.orchestrator.url}/status`],
@@ -65,12 +70,13 @@ export async function renderReport(
     ['data, logs', report.dir],
   ];
   const width = Math.max(...rows.map(([label]) => label.length));
-  const lines = rows.map(([label, value]) => `  ${label.padEnd(width)}  ${value}`);
   return [
     `\n${Object.keys(report.pids).length} nodes are up. This is a demo: it requires no account, and writes to no repository.`,
-    ...lines,
     ...(pull === undefined ? [] : await formatSample(pull, command)),
-    ...(alert === undefined ? [] : formatAlert(alert, report.dashboard.url)),
+    ...(alert === undefined ? [] : formatAlert(alert)),
+    '',
+    'Open the dashboard first, because its link signs you in:',
+    ...rows.map(([label, value]) => `  ${label.padEnd(width)}  ${value}`),
     '',
     'Try these in a second terminal, to see the nodes, the routes, and tasks that survive a killed node:',
     `  ${command} peers ${TO_DEMO}`,
@@ -92,13 +98,12 @@ async function formatSample(sample: ExplainView, command: string): Promise<strin
   ];
 }
 
-function formatAlert({ tasks, subject }: ExplainView, dashboard: string): string[] {
+function formatAlert({ tasks }: ExplainView): string[] {
   const [lead] = tasks.flatMap(({ result }) => result?.answer.findings ?? []);
   const lines = lead ? [lead.title, ...lead.detail.split('\n')] : ['The investigation has no result yet.'];
   return [
     '',
     'A sample alert was investigated in a sample cluster, without a model:',
     ...lines.map((line) => `  ${line}`),
-    `Open the dashboard first, then the incident: ${dashboard}/ui/results/${encodeURIComponent(subject)}`,
   ];
 }
