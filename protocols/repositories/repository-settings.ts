@@ -120,7 +120,7 @@ const ReviewsSchema = z.strictObject({
       error: 'has a pattern with !: list the files to allow, without it',
     })
     .describe(
-      'Excluded files that [tests, commands and coding agents may read](docs/what-a-model-sees.md#tests-and-coding-agents). It lifts only the exclusions that are written in the same place, and takes no `!` pattern.',
+      'Excluded files that [tests, commands and coding agents may read](docs/what-a-model-sees.md#tests-and-coding-agents). A list in `.mindmesh.yaml` lifts only the exclusions of that file, and a list in the organisation’s defaults lifts only those of the defaults. Patterns cannot start with `!`.',
     ),
   labels: labels.describe(
     'Selects the pull requests to review by their labels. For example, `"!wip"` skips those with the label `wip`.',
@@ -267,7 +267,7 @@ export const RepositorySettingsSchema = z.strictObject({
     .pipe(RunBranchSchema)
     .optional()
     .describe(
-      'The branch into which the [developer](docs/developer.md) agent opens its pull requests, and whose code the [product owner](docs/developer.md#the-product-owner) agent reads. On a branch other than the default one, the product owner cannot use the tool `search_code`. GitHub does not close an issue when its pull request is merged into such a branch.',
+      'The target branch of the [developer](docs/developer.md)’s pull requests. The [product owner](docs/developer.md#the-product-owner) reads the code of this branch too. If you name a branch other than the default branch, the product owner loses the tool `search_code`, and GitHub does not close the issue after the merge.',
     ),
   branchPrefix: BranchPrefixSchema.optional().describe(
     'The prefix of the names of the branches that the developer creates. [Coding agents](docs/runs.md) ignore this key.',

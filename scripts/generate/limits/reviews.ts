@@ -83,7 +83,11 @@ export const REVIEW_LIMITS: Limits = {
       characters(MIN_OTHER_FIELD_CHARS),
       'The specialist gets only the names of those files.',
     ],
-    ['Retries of a failed review', `after ${RETRY_DELAYS_MS.map(duration).join(', ')}`, 'The review stays incomplete.'],
+    [
+      'Retries of a failed review',
+      `after ${RETRY_DELAYS_MS.map(duration).join(', ')}`,
+      'The review stays incomplete. After a spent budget, it is retried at midnight UTC instead.',
+    ],
     ['Line comments in one review', count(MAX_LINE_COMMENTS), 'The other findings appear in the summary.'],
     ['Findings that are checked before posting', count(MAX_FINDINGS), 'The least severe are posted unchecked.'],
     [
