@@ -126,7 +126,7 @@ function checkGeneral(general: GeneralDefinition, nodes: readonly NodeFacts[], t
       endpoint !== undefined && !nodes.some(({ card }) => findOfferedEndpoint(card, general.manifest));
     const fix = lacksEndpoint
       ? `${new MeshError('endpoint-missing', { endpoint, general: name }).fix} Then restart that node.`
-      : `It requires a node with the role general that accepts the set, is in a cluster that \`where\` allows, and whose credential allows ${name}.`;
+      : `It requires a node that runs generals, accepts the set, is in a cluster that \`where\` allows, and has a credential that allows ${name}.`;
     return [{ level: isReviewer ? 'error' : 'warning', problem, fix }];
   }
   if (!offering.some(({ isLive }) => isLive)) {
@@ -136,7 +136,7 @@ function checkGeneral(general: GeneralDefinition, nodes: readonly NodeFacts[], t
   if (!getGeneralAnswerer({ endpoint }).needsModel || offering.some(({ card }) => deriveEquipment(card).hasModel))
     return [];
   const problem = `no node that would run ${name} has a model, so it cannot answer`;
-  return [{ level: 'warning', problem, fix: 'Configure a model on a node with the role general: see docs/models.md.' }];
+  return [{ level: 'warning', problem, fix: 'Configure a model on a node that runs generals: see docs/models.md.' }];
 }
 
 export function checkRoutes(

@@ -66,7 +66,7 @@ async function retryReviews(
   }
   if (ended.size === 0) return changes;
   if (!parts.mayWriteEvents) {
-    const facts = { who: 'a node that has only the role general', action: 'request a review' };
+    const facts = { who: 'a node that only runs generals', action: 'request a review' };
     throw new MeshError('not-allowed', facts, { fix: 'Run this command on an orchestrator (see `mindmesh peers`).' });
   }
   const requested = await requestReviewNow(subject, parts, ({ general }) => ended.has(general));

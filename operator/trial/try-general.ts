@@ -80,7 +80,7 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
     if (end.type === 'error') return end;
     refusals.push(`${card.name} ${end.problem}`);
   }
-  const reasons = refusals.slice(0, MAX_NAMED_NODES).join('; ') || 'no node has the role general';
+  const reasons = refusals.slice(0, MAX_NAMED_NODES).join('; ') || 'no node runs generals';
   throw new MeshError('trial-refused', { file: file.name, reasons });
 }
 

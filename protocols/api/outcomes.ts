@@ -40,7 +40,7 @@ export const OUTCOME_ENDPOINTS = {
   outcomes: {
     method: 'GET',
     path: '/v1/outcomes',
-    summary: 'Outcomes of remarks on pull requests, by general, model, language, repository or day',
+    summary: 'Outcomes of findings on pull requests, by general, model, language, repository or day',
     access: 'viewer',
     request: OutcomesQuerySchema,
     response: OutcomesViewSchema,

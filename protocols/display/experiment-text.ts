@@ -14,8 +14,8 @@ export function formatComparison(
 ): ComparisonRow[] {
   const formats: Readonly<Record<Measure, readonly [label: string, format: Format]>> = {
     done: ['tasks done', formatPercent],
-    fixed: ['remarks fixed', formatPercent],
-    disputed: ['remarks disputed', formatPercent],
+    fixed: ['findings fixed', formatPercent],
+    disputed: ['findings disputed', formatPercent],
     fixes: ['fixes per PR or issue', (count) => count.toFixed(2)],
     cost: ['cost per PR or issue', (usd) => `$${usd.toFixed(4)}`],
     time: ['time per event', (ms) => formatMs(Math.round(ms))],

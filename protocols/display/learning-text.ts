@@ -30,7 +30,7 @@ function formatVariant(variant: Variant): string {
 function listWeighingLines(weighing: Weighing): string[] {
   const { route, language, generals } = weighing;
   const lines = generals.map(({ general, pulls, score, weight }) => {
-    const helped = score === undefined ? 'remarks' : `${formatPercent(score)} of its remarks helped`;
+    const helped = score === undefined ? 'findings' : `${formatPercent(score)} of its findings helped`;
     const share = weight === undefined ? '' : ` ${formatPercent(weight)}`;
     return `${general}${share}: ${helped} on ${plural(pulls, 'pull request')}`;
   });
@@ -40,7 +40,7 @@ function listWeighingLines(weighing: Weighing): string[] {
 
 function formatChoice({ language, needed, generals, chosen, isKept }: Weighing): string {
   if (isKept) return `kept the previous reviewers, ${chosen.join(', ')}`;
-  if (language === undefined) return 'chose by load, because the repository has no remarks on code yet';
+  if (language === undefined) return 'chose by load, because the repository has no findings on code yet';
   if (generals.every(({ weight }) => weight !== undefined)) return `chose ${chosen.join(', ')}`;
   return `chose by load, because there is not enough data yet: each general needs ${needed} pull requests`;
 }

@@ -91,6 +91,6 @@ test('e2e / experiments / each variant asks its model, also after kill -9, and i
   );
   const text = experimentsRendering.table(view, DISPLAY);
   assert.match(text, /^tasks done +100% +100% +- +too few: 1 of 30 PRs or issues$/m);
-  assert.match(text, /^remarks fixed +- +0% +- +too few: 0 of 30 PRs or issues$/m);
+  assert.match(text, /^findings fixed +- +0% +- +too few: 0 of 30 PRs or issues$/m);
   assert.doesNotMatch(text, /^note/m);
 });

@@ -55,7 +55,7 @@ export class ClosedPullReader {
   constructor({ self }: { readonly self: PeerId }, parts: ClosedPullParts) {
     this.#parts = parts;
     this.#turns = new StandbyRunner(
-      { self, turnMs: TURN_MS, failure: 'cannot count which review remarks were addressed' },
+      { self, turnMs: TURN_MS, failure: 'cannot count which findings were addressed' },
       parts,
     );
     parts.journal.onCommit((entries) => this.#onCommit(entries));

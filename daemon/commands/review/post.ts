@@ -39,9 +39,9 @@ const UPDATED = 'the pull request was updated or closed during the review. Run t
 const ACTION_BY_KIND: Readonly<Partial<Record<EffectKind, string>>> = {
   review: 'write the review',
   comment: 'write the summary',
-  'resolved-thread': 'resolve the threads of fixed remarks',
+  'resolved-thread': 'resolve the threads of fixed findings',
   dismissal: 'dismiss an earlier request for changes',
-  'remark-note': 'add notes to remarks',
+  'remark-note': 'add notes to findings',
 };
 
 const WRITE_FIX =

@@ -50,7 +50,7 @@ function checkBudgetRepositories({ model }: Settings): Concern[] {
 
 function checkCodeForges({ node, alerts, gitea, github }: Settings): Concern[] {
   if (alerts.repositories.length > 0 && !node.roles.includes('general')) {
-    const fix = 'Set it on a node that has the role general and a forge credential. That node reads for all clusters.';
+    const fix = 'Set it on a node that runs generals and has a forge credential. That node reads for all clusters.';
     return [warning('alerts.repositories has no effect: this node has no generals', fix)];
   }
   const host = gitea.url !== undefined && gitea.token !== undefined ? toForgeHost(gitea.url) : undefined;
@@ -112,7 +112,7 @@ function checkTools({ node, tools }: Settings): Concern[] {
   const unused = [
     !node.roles.includes('general') &&
       listToolNames(tools).length > 0 &&
-      warning('tools has no effect: this node has no generals', 'Configure tools on nodes with the role general.'),
+      warning('tools has no effect: this node has no generals', 'Configure tools on the nodes that run generals.'),
     !kubernetes.enabled &&
       kubernetes.namespaces.length > 0 &&
       warning(

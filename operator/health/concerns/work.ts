@@ -57,7 +57,7 @@ export function checkUnofferedGenerals(facts: ConcernFacts): Concern[] {
 function suggestOffer(general: string, { defined }: ConcernFacts): string {
   const endpoint = defined?.get(general)?.manifest.endpoint;
   return endpoint === undefined
-    ? 'Add them to `generals` of a node with the role general, or remove them from the routes.'
+    ? 'Add them to `generals` of a node that runs generals, or remove them from the routes.'
     : new MeshError('endpoint-missing', { endpoint, general }).fix;
 }
 

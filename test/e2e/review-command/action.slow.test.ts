@@ -131,7 +131,7 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
     assert.equal((await runJob(opened)).code, 1);
     const fixed = await runJob(await push(FIXED));
     assert.equal(fixed.code, 0, fixed.log);
-    assert.match(fixed.log, /Cannot resolve the threads of fixed remarks: .*`contents: write`/);
+    assert.match(fixed.log, /Cannot resolve the threads of fixed findings: .*`contents: write`/);
     assert.equal(lab.reviews.threads('acme/app', number)[0]?.isResolved, false);
     const readRemark = async () => (await lab.as('bob').all(`GET /repos/{owner}/{repo}/pulls/${number}/comments`))[0];
     assert.match(String((await readRemark())?.body), /✅ \*\*Resolved/);

@@ -119,7 +119,7 @@ describe('mindmesh review --post in the jobs of a pull request', () => {
     const unedited = await pull.readLog(reader);
     assert.equal(unedited.code, 6);
     assert.match(unedited.log, /Not posted: cannot write the summary: .*PATCH.*`pull-requests: write`/);
-    assert.match(unedited.log, /Cannot resolve the threads of fixed remarks: .*`contents: write`/);
+    assert.match(unedited.log, /Cannot resolve the threads of fixed findings: .*`contents: write`/);
 
     const unresolved = await pull.readLog({ ...WRITER, contents: 'read' });
     assert.equal(unresolved.code, 0);

@@ -73,7 +73,8 @@ async function adapt(saved: SavedReview, change: ChangeAtHead, options: ReuseOpt
     return reject('a finding that meets --fail-on was not verified');
   if (!(await hasSamePlaces(saved.places, change.files, createToolContext(options, parts))))
     return reject('a hunk has moved, or its position could not be compared');
-  if (!(await matchesPullRequest(saved, options, parts))) return reject('the remarks on the pull request have changed');
+  if (!(await matchesPullRequest(saved, options, parts)))
+    return reject('the findings on the pull request have changed');
   return (await moveToHead(saved, pull, change)) ?? reject('the code of a finding has changed');
 }
 

@@ -44,7 +44,7 @@ export class RouteLearner {
   async start(): Promise<void> {
     this.#unsubscribe = this.#routes.onChange(() => {
       const loading = this.#loadIfNeeded()?.catch((error: unknown) =>
-        this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot read the outcomes of remarks'),
+        this.#parts.runtime.log.warn({ problem: errorMessage(error) }, 'cannot read the outcomes of findings'),
       );
       this.#loading ??= loading;
     });

@@ -53,7 +53,7 @@ export class TrackRecordCache {
       this.#loading = this.#load().catch((error: unknown) =>
         runtime.log.warn(
           { problem: errorMessage(error) },
-          'cannot read the outcomes of remarks; learned routing uses the previous figures',
+          'cannot read the outcomes of findings; learned routing uses the previous figures',
         ),
       );
     });

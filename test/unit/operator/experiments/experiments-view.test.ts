@@ -62,14 +62,14 @@ test('experiments / view / a variant that helps more and costs more is better an
   const same = { done: 'unclear', disputed: 'unclear', time: 'unclear' };
   assert.deepEqual(listVerdicts(view), { ...same, fixed: 'better', fixes: 'better', cost: 'worse' });
   assert.match(render(view), /^b +security-general +round_robin +openai\/large +40 +0 +0$/m);
-  assert.match(render(view), /^remarks fixed +25% +75% +\+\d+% to \+\d+% +better$/m);
+  assert.match(render(view), /^findings fixed +25% +75% +\+\d+% to \+\d+% +better$/m);
   assert.match(render(view), /^cost per PR or issue +\$0\.0100 +\$0\.0500 +\+\$0\.03\d+ to \+\$0\.04\d+ +worse$/m);
 });
 
 test('experiments / view / twelve pull requests are too few, although they have 48 remarks', async () => {
   const view = await viewOf([...recordsOf('a', { count: 40, fixed: 0 }), ...recordsOf('b', { count: 12, fixed: 4 })]);
   assert.deepEqual(new Set(Object.values(listVerdicts(view))), new Set(['too-few']));
-  assert.match(render(view), /^remarks fixed +0% +100% +- +too few: 12 of 30 PRs or issues$/m);
+  assert.match(render(view), /^findings fixed +0% +100% +- +too few: 12 of 30 PRs or issues$/m);
 });
 
 test('experiments / view / a few subjects that are left out are told, and many end all verdicts', async () => {

@@ -94,7 +94,7 @@ function formatRow(row: Row, display: Display): string {
     ),
     ...field('fixed by', bug && formatCommit(bug.fix)),
     ...field('link', bug && `${bug.link.confidence}: ${bug.link.reason}`),
-    ...remarks.flatMap((remark) => field('remark', formatRemark(remark))),
+    ...remarks.flatMap((remark) => field('finding', formatRemark(remark))),
     ...field('judge', wide || bug?.outcome !== 'caught' ? bug?.reason : undefined),
     ...field('note', bug?.isDiffTruncated ? 'The judge saw only a part of the diffs.' : undefined),
     ...field('why', (commit.failure ?? bug?.failure)?.problem),
@@ -115,7 +115,7 @@ function formatSummary(view: BacktestView, display: Display): string {
   const unreviewed = others.commits > others.reviewed ? `; ${others.commits - others.reviewed} more not reviewed` : '';
   const blocked = `${others.blocked} of ${plural(others.reviewed, 'commit')} without a known bug${unreviewed}`;
   const facts = [
-    ...count('Caught', totals.caught, ` (${totals.caughtAsSerious} by a remark that would have blocked the merge)`),
+    ...count('Caught', totals.caught, ` (${totals.caughtAsSerious} by a finding that would have blocked the merge)`),
     ...count('Missed', totals.missed),
     ...count('Unrelated', totals.unrelated, ' (the fix corrects no bug of that commit)'),
     ...count('Excluded', totals.excluded, ' (by reviews.paths)'),
@@ -133,7 +133,7 @@ function formatSummary(view: BacktestView, display: Display): string {
   const notes = [
     ...(usage.judge.calls > 0
       ? [
-          `A model (${judge}) judged the remarks, so check the rows that matter to you. A model may remember public code and its fixes, and then catches more than in new code.`,
+          `A model (${judge}) judged the findings, so check the rows that matter to you. A model may remember public code and its fixes, and then catches more than in new code.`,
         ]
       : []),
     ...view.notes,

@@ -39,8 +39,8 @@ function renderOutcomesTable({ by, since, lines, total }: OutcomesView, display:
   const render = (rows: readonly OutcomeLine[], columns: readonly Column<OutcomeLine>[]) =>
     renderTable(rows.length > 1 ? [...rows, { name: 'all', ...total }] : rows, [group, ...columns], display);
   const proved = lines.filter(({ proofs }) => proofs !== undefined);
-  const proofs = proved.length === 0 ? '' : `\nremarks with a proof\n${render(proved, PROOF_COLUMNS)}`;
-  return `remarks since ${since}; SHARE is FIXED divided by POSTED\n${render(lines, FIGURE_COLUMNS)}${proofs}`;
+  const proofs = proved.length === 0 ? '' : `\nfindings with a proof\n${render(proved, PROOF_COLUMNS)}`;
+  return `findings since ${since}; SHARE is FIXED divided by POSTED\n${render(lines, FIGURE_COLUMNS)}${proofs}`;
 }
 
 function buildCountColumn(head: string, outcome: RemarkOutcome): Column<OutcomeLine> {

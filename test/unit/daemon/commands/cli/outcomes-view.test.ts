@@ -20,7 +20,7 @@ function render(proofs?: OutcomeLine['proofs']): string {
 }
 
 test('cli / outcomes / proofs add a table, with only the lines that have any', () => {
-  const table = `remarks with a proof
+  const table = `findings with a proof
 GENERAL              REPRODUCED  OBSERVED  NOT REPRODUCED  COULD NOT BE RUN
 code-review-general           3         4               2                 0
 `;

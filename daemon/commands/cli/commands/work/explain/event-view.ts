@@ -222,7 +222,7 @@ function renderJudgement(judgement: Judgement, { paint }: Display): string {
     ...(isSkipped ? [`not needed for ${plural(remarks.length, 'minor finding')} of one reviewer`] : []),
     ...verdicts.map(formatVerdict),
   ];
-  const heading = remarks.length === 0 ? 'Remarks' : 'Verification of findings';
+  const heading = remarks.length === 0 ? 'Findings' : 'Verification of findings';
   return `${paint.bold(heading)}\n${indent(lines.map((line) => `${sanitize(line)}\n`).join(''))}`;
 }
 

@@ -17,7 +17,7 @@ export function Learning() {
   return (
     <>
       <h1>Learning</h1>
-      <h2>Outcomes of remarks</h2>
+      <h2>Outcomes of findings</h2>
       <QueryResult asked={useQuery('outcomes', { by: 'general' }, POLLED)}>
         {(view) => <Outcomes view={view} />}
       </QueryResult>
@@ -38,7 +38,7 @@ function Lessons({ lessons }: { readonly lessons: readonly Lesson[] }) {
   const kept = lessons.filter(({ id }) => !forgotten.includes(id));
   if (kept.length === 0)
     return (
-      <Empty title="No lessons yet.">Reply to a remark with a general rule, and later reviews will follow it.</Empty>
+      <Empty title="No lessons yet.">Reply to a finding with a general rule, and later reviews will follow it.</Empty>
     );
   return kept.map(({ id, repository, text, paths, by, url, taughtAt }) => (
     <section key={id} class="card">

@@ -22,14 +22,14 @@ const PROOF_COLUMNS: Columns = {
 };
 
 export function Outcomes({ view: { since, lines } }: { readonly view: OutcomesView }) {
-  if (lines.length === 0) return <Empty title={`No remarks since ${since}.`} />;
+  if (lines.length === 0) return <Empty title={`No findings since ${since}.`} />;
   const proved = lines.filter(({ proofs }) => proofs !== undefined);
   return (
     <>
       <Counts lines={lines} columns={OUTCOME_COLUMNS} />
       {proved.length > 0 && (
         <>
-          <h2>Proofs of remarks</h2>
+          <h2>Proofs of findings</h2>
           <Counts lines={proved} columns={PROOF_COLUMNS} />
         </>
       )}

@@ -50,7 +50,7 @@ function Figures({ general }: { readonly general: string }) {
                   : 'no model calls',
               ],
               [
-                'Remarks',
+                'Findings',
                 remarks && `${remarks.posted} posted, ${remarks.fixed} fixed, ${remarks.objected} objected to`,
               ],
             ]}

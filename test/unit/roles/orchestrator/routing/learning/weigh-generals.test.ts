@@ -25,8 +25,8 @@ test('routing / learned / subjects follow the weights', () => {
   assert.deepEqual(new Set(chosen), new Set(['a', 'b']));
   assert.ok(Math.abs(chosen.filter((name) => name === 'a').length - 750) < 50);
   assert.deepEqual(describeLearning({ weighings: [decide()] }).slice(1), [
-    ['weights', 'a 75%: 75% of its remarks helped on 40 pull requests'],
-    ['weights', 'b 25%: 25% of its remarks helped on 40 pull requests'],
+    ['weights', 'a 75%: 75% of its findings helped on 40 pull requests'],
+    ['weights', 'b 25%: 25% of its findings helped on 40 pull requests'],
   ]);
 });
 
