@@ -59,7 +59,8 @@ jobs:
       - name: push each architecture, then the tags that lead to both
         run: |
           tags=(latest "main-${GITHUB_SHA::7}")
-          if [ "$GITHUB_REF_TYPE" = tag ]; then tags=("$GITHUB_REF_NAME"); fi
+          # The chart gives an image without a tag its own version, which has no "v".
+          if [ "$GITHUB_REF_TYPE" = tag ]; then tags=("$GITHUB_REF_NAME" "${GITHUB_REF_NAME#v}"); fi
           publish() {
             local image=$1 repository=$2 parts=()
             for arch in amd64 arm64; do

@@ -41,5 +41,7 @@ test('chart / shared settings / an image without a tag follows the chart, and an
   assert.deepEqual(renderImage('registry:5000/mindmesh'), ['registry:5000/mindmesh:0.7.0', undefined]);
   assert.deepEqual(renderImage('mindmesh:main'), ['mindmesh:main', undefined]);
   assert.deepEqual(renderImage('mindmesh', {}), ['mindmesh', undefined]);
-  assert.match(renderImage('mindmesh:0.4.0', {})[1] ?? '', /Set the tag 0\.7\.0/);
+  assert.deepEqual(renderImage('mindmesh:v0.7.0'), ['mindmesh:v0.7.0', undefined]);
+  for (const tag of ['0.4.0', 'v0.4.0'])
+    assert.match(renderImage(`mindmesh:${tag}`, {})[1] ?? '', /Set the tag 0\.7\.0/);
 });

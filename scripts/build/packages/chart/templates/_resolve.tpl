@@ -50,7 +50,7 @@ only once, so that all templates see the same random secret.
   {{- $v := .Values.resolved }}
   {{- if and $v.hasShared (not (regexMatch "[:@][^/]+$" $v.image)) }}
     {{- $_ := set $v "image" (print $v.image ":" .Chart.AppVersion) }}
-  {{- else if not (has (regexFind `:\d+\.\d+\.\d+$` $v.image) (list "" (print ":" .Chart.AppVersion))) }}
+  {{- else if not (has (regexFind `:v?\d+\.\d+\.\d+$` $v.image | replace ":v" ":") (list "" (print ":" .Chart.AppVersion))) }}
     {{- include "mindmesh.warn" (list . (printf "image has the tag of another version than this chart. Set the tag %s." .Chart.AppVersion)) }}
   {{- end }}
 {{- end }}
