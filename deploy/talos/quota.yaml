@@ -11,7 +11,7 @@ spec:
     limits.memory: 80Gi
     requests.storage: 1Ti
 ---
-# Shares by trust level of the person who caused the event. Owners may use everything. Less trusted people cannot use up the
+# Shares by trust level of the author of the event. Owners may use everything. Less trusted people cannot use up the
 # capacity of others.
 apiVersion: v1
 kind: ResourceQuota

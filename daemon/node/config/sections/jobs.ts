@@ -146,7 +146,7 @@ const schema = z
       )
       .optional()
       .describe(
-        'PriorityClass of the Jobs, which must exist. `*` is replaced by the role of the person who caused the event (owner, member, collaborator, stranger, bot), so that a ResourceQuota can limit each role. Default: the cluster’s default.',
+        'PriorityClass of the Jobs, which must exist. `*` is replaced by the trust level of the event’s author (owner, member, collaborator, stranger, bot), so that a ResourceQuota can limit each role. Default: the cluster’s default.',
       ),
     ...PLACEMENT_KEYS,
     editor: z
