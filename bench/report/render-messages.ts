@@ -8,29 +8,21 @@ import type { Percentiles } from '../percentiles.ts';
 import type { Round } from '../runs/round.ts';
 import type { RunsReport } from '../runs/runs.ts';
 import { totalOf } from '../thread-cpu.ts';
-import { isBaseline, number, paragraphs, type Section, table, threadsLine } from './markdown.ts';
+import { number, paragraphs, type Section, table, threadsLine } from './markdown.ts';
 
-export function dispatchSection({ taskBytes, inFlight }: DispatchReport): Section {
-  const rows = Object.entries(inFlight).flatMap(([count, level]) => rowsOf(count, level));
-  const head = ['in flight', 'who', 'tasks/s', 'mindmesh ÷ it', 'p50 / p99 ms'];
-  const baselines = rows.filter(isBaseline);
-  return {
-    manual: paragraphs(
-      `a task of ${number(taskBytes)} bytes is stored, reaches a worker, and its stored result returns. Everyone syncs before acknowledging.`,
-      table(
-        head,
-        rows.filter((row) => !isBaseline(row)),
-      ),
-      Object.entries(inFlight).map(describeRounds).join(' ').trim(),
-      Object.entries(inFlight).map(describeCpu).join(' ').trim(),
+export function dispatchSection({ taskBytes, inFlight }: DispatchReport): string {
+  const levels = Object.entries(inFlight);
+  return paragraphs(
+    `a task of ${number(taskBytes)} bytes is stored, reaches a worker, and its stored result returns. Everyone syncs before acknowledging. \`bare\` makes the same commits as mindmesh over the same kind of connection, and nothing else.`,
+    table(
+      ['in flight', 'who', 'tasks/s', 'mindmesh ÷ it', 'p50 / p99 ms'],
+      levels.flatMap(([count, level]) => rowsOf(count, level)),
     ),
-    details: paragraphs(
-      '`bare` makes the same commits as mindmesh over the same kind of connection, and nothing else.',
-      baselines.length === 0 ? '' : table(head, baselines),
-      ...Object.entries(inFlight).map(describeReleaseCpu),
-      threadsLine('task with the most in flight', Object.values(inFlight).at(-1)?.ours),
-    ),
-  };
+    levels.map(describeRounds).join(' ').trim(),
+    levels.map(describeCpu).join(' ').trim(),
+    ...levels.map(describeReleaseCpu),
+    threadsLine('task with the most in flight', Object.values(inFlight).at(-1)?.ours),
+  );
 }
 
 /** The spread shows how far to trust a median, and why a ratio is not the quotient of two rows. */
@@ -119,7 +111,7 @@ function releaseLine(
   return ` That is ${number(totalOf(threadMicros) / released)} × the time of \`${against.release}\`, which took turns with it${more}.`;
 }
 
-export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSaved, ...rest }: RunsReport): Section {
+export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSaved, ...rest }: RunsReport): string {
   const { saved, connections, heapMib, burst } = rest;
   const rows = [
     ['acknowledged → request for its Job', `${both(acknowledgedToRequest)} ms`],
@@ -127,10 +119,10 @@ export function runsSection({ runs, acknowledgedToRequest, apiServer, endedToSav
     ['all agents end → everything is saved', `${both(endedToSaved)} s`],
     ...(burst === undefined ? [] : [burstRow(burst)]),
   ];
-  const manual = `${number(runs)} coding agents at work in Kubernetes Jobs at one time. The work of ${saved} was saved. Connections to the API server: ${connections}. Heap of the orchestrator: ${number(heapMib.before)} MiB before, ${number(heapMib.atWork)} MiB with all at work.
+  const figures = `${number(runs)} coding agents at work in Kubernetes Jobs at one time. The work of ${saved} was saved. Connections to the API server: ${connections}. Heap of the orchestrator: ${number(heapMib.before)} MiB before, ${number(heapMib.atWork)} MiB with all at work.
 
 ${table(['from → to', 'p50 / p99'], rows)}`;
-  return { manual, details: threadsLine('run', rest) };
+  return paragraphs(figures, threadsLine('run', rest));
 }
 
 function burstRow({ runs, acknowledgedToRequest }: Round): string[] {

@@ -61,9 +61,9 @@ function rowsOf(variant: string, connections: string, { ours, peers, ratios }: L
   ]);
 }
 
-export function catchUpSection(report: CatchUpReport): Section {
+export function catchUpSection(report: CatchUpReport): string {
   const { records, bytes, syncedSeconds, projectedSeconds, bareSeconds } = report;
-  const manual = `a node that missed ${number(records)} records of ${number(bytes)} bytes reconnects. \`bare\` sends, hashes and syncs the same bytes, and nothing else.
+  const figures = `a node that missed ${number(records)} records of ${number(bytes)} bytes reconnects. \`bare\` sends, hashes and syncs the same bytes, and nothing else.
 
 ${table(
   ['until', 'seconds'],
@@ -73,22 +73,22 @@ ${table(
     ['`bare` has synced the last byte', number(bareSeconds)],
   ],
 )}`;
-  return { manual, details: threadsLine('record', report) };
+  return paragraphs(figures, threadsLine('record', report));
 }
 
 const GROWING: Record<keyof Verdict, string> = { heap: 'The heap', rss: 'Resident memory', disk: 'The disk' };
 
-export function soakSection(report: SoakReport): Section {
+export function soakSection(report: SoakReport): string {
   const { events, seconds, keepSeconds, samples, verdict, reviews, growth } = report;
   const cells = (sample: SoakSample) =>
     [sample.seconds, sample.events, sample.heapMib, sample.rssMib, sample.diskMib].map(number);
   const reviewed = ` Meanwhile ${number(reviews.pulls)} pull requests were opened, reviewed, pushed to, reviewed again, and merged or closed, against stand-ins for GitHub and the model; ${number(reviews.postedOnce)} of ${number(reviews.heads)} reviews were posted exactly once.`;
   const growing = Object.entries(GROWING).filter(([key]) => !verdict[key as keyof Verdict]);
   const outcome = growing.map(([, name]) => `${name} does not level off`).join('. ') || 'Memory and disk level off';
-  const manual = `${number(events)} webhooks in ${number(seconds)} s through four nodes that keep settled events for ${keepSeconds} s.${reviewed} ${outcome}; the table shows sums. Heap snapshots after ${number(Math.round(growth.fromSeconds))} s added ${number(growth.snapshotMib)} MiB of resident memory, which the later rows include.
+  const figures = `${number(events)} webhooks in ${number(seconds)} s through four nodes that keep settled events for ${keepSeconds} s.${reviewed} ${outcome}; the table shows sums. Heap snapshots after ${number(Math.round(growth.fromSeconds))} s added ${number(growth.snapshotMib)} MiB of resident memory, which the later rows include.
 
 ${table(['seconds', 'events', 'heap MiB', 'resident MiB', 'disk MiB'], some(samples, 4).map(cells))}`;
-  return { manual, details: paragraphs(growthTable(growth), threadsLine('event', report)) };
+  return paragraphs(figures, growthTable(growth), threadsLine('event', report));
 }
 
 function growthTable({ nodes }: SoakGrowth): string {
@@ -147,7 +147,7 @@ export function retrievalSection(report: RetrievalReport): string {
     recallAt10.toFixed(3),
     anyAt10.toFixed(3),
   ];
-  return `the subjects of the last ${number(commits)} commits of ${repository} (${number(files)} files) as questions${report.embeddingModel === undefined ? '' : `, with the embeddings of ${report.embeddingModel}`}. [Generals](generals.md#code-search) explains the search. A search takes ${number(report.queryMs)} ms, the first update ${number(report.firstUpdateMs)} ms, one after a commit ${number(report.nextUpdateMs)} ms.
+  return `the subjects of the last ${number(commits)} commits of ${repository} (${number(files)} files) as questions${report.embeddingModel === undefined ? '' : `, with the embeddings of ${report.embeddingModel}`}. [Generals](../docs/generals.md#code-search) explains the search. A search takes ${number(report.queryMs)} ms, the first update ${number(report.firstUpdateMs)} ms, one after a commit ${number(report.nextUpdateMs)} ms.
 
 ${table(
   ['among', 'questions', 'recall@10', 'any of the first ten'],
@@ -241,7 +241,7 @@ export function searchSection({ events, reviews, fillMs, coldMs, scanMs, queryMs
   const rows = Object.entries({ ...queryMs, 'the first overview after a start': coldMs }).map(([query, ms]) => {
     return [query, number(ms), number(ms / scanMs)];
   });
-  return `${number(events)} events in LevelDB, of which ${number(reviews)} are reviews by three generals with three findings; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. Storing [all summaries](dashboard.md#search) after an upgrade takes ${number(Math.round(fillMs / 1_000))} s in the background.
+  return `${number(events)} events in LevelDB, of which ${number(reviews)} are reviews by three generals with three findings; without HTTP. An event arrives before each query. A scan, which reads one row of each event, takes ${number(scanMs)} ms. Storing [all summaries](../docs/dashboard.md#search) after an upgrade takes ${number(Math.round(fillMs / 1_000))} s in the background.
 
 ${table(['query', 'ms', '÷ scan'], rows)}`;
 }
