@@ -95,8 +95,8 @@ export class AppliedGenerals {
     const { sets } = this.#parts;
     const named = definitions && sets.find(definitions.id);
     if (findGeneralKind(general) !== undefined) return named ?? sets.current();
-    const earlier = this.#tasks.findSetId(event.id, general);
-    const candidates = [named, earlier === undefined ? undefined : sets.find(earlier), sets.current()];
+    const earlier = this.#tasks.listSetIds(event.id, general).map((id) => sets.find(id));
+    const candidates = [named, ...earlier, sets.current()];
     return candidates.find((set) => this.#findGeneral(set, general) !== undefined);
   }
 

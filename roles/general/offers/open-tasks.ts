@@ -12,11 +12,11 @@ export interface OpenTasksParts extends EventHistoryParts {
   readonly onChange: (general: string) => void;
 }
 
-/** Knows the custom generals that open events need, and the set with which each got its task. */
+/** Knows the custom generals that open events need, and the sets with which each got its task. */
 export class OpenTasks {
   readonly #parts: OpenTasksParts;
-  /** Event → general → id of the set. */
-  readonly #events = new Map<EventId, Map<string, string>>();
+  /** Event → general → ids of the sets, newest first. After a partition, the newest may not have the general. */
+  readonly #events = new Map<EventId, Map<string, readonly string[]>>();
 
   constructor(parts: OpenTasksParts) {
     this.#parts = parts;
@@ -29,12 +29,14 @@ export class OpenTasks {
     for (const [eventId] of await rangeRows(this.#parts.tables, 'open')) await this.#load(EventIdSchema.parse(eventId));
   }
 
-  findSetId(eventId: EventId, general: string): string | undefined {
-    return this.#events.get(eventId)?.get(general);
+  listSetIds(eventId: EventId, general: string): readonly string[] {
+    return this.#events.get(eventId)?.get(general) ?? [];
   }
 
   list(): readonly (readonly [general: string, setId: string])[] {
-    return [...this.#events.values()].flatMap((tasks) => [...tasks]);
+    return [...this.#events.values()]
+      .flatMap((tasks) => [...tasks])
+      .flatMap(([general, ids]) => ids.map((id) => [general, id] as const));
   }
 
   #note(record: MeshRecord): void {
@@ -67,7 +69,8 @@ export class OpenTasks {
   ): void {
     if (definitions === undefined || this.#isSettled(eventId)) return;
     for (const general of generals.filter((name) => findGeneralKind(name) === undefined)) {
-      this.#events.getOrInsertComputed(eventId, () => new Map()).set(general, definitions.id);
+      const ids = new Set([definitions.id, ...this.listSetIds(eventId, general)]);
+      this.#events.getOrInsertComputed(eventId, () => new Map()).set(general, [...ids]);
       this.#parts.onChange(general);
     }
   }

@@ -149,6 +149,14 @@ test('general / applied / a removed general is offered while events that were di
   assert.deepEqual((await node.run('billing', issue(2), FIRST)).definitions, FIRST.stamp);
 });
 
+test('general / applied / a task keeps its version if a later decision names a set without its general', async () => {
+  const sets = new ReceivedSets(FIRST, EMPTY, SECOND);
+  const node = await startNode({ model: new ScriptedModel(ANSWER), applied: { sets } });
+  // After a partition, the decision of one owner keeps the tasks that the other has created.
+  for (const set of [FIRST, EMPTY]) await node.replica.append(distribute(1, set));
+  assert.deepEqual((await node.run('billing', issue(1), EMPTY)).definitions, FIRST.stamp);
+});
+
 test('general / applied / the retried dead letter of a removed general runs with its last version', async () => {
   const node = await startNode({ model: new ScriptedModel(ANSWER), applied: { sets: new ReceivedSets(FIRST, EMPTY) } });
   for (const record of [distribute(1, FIRST), settledRecord(1)]) await node.replica.append(record);
