@@ -56,6 +56,12 @@ const EXCEPTIONS = {
     return loss.kind === 'evidence' && moves.some(isTaken);
   },
 
+  'an investigation replaces the ranking of an alert': ({ loss, after: { item, tasks } }) =>
+    loss.kind === 'evidence' &&
+    loss.general === 'priority' &&
+    item.work.is === 'alert' &&
+    tasks.some(({ general, end }) => general === 'triage' && end !== 'dead' && end !== 'unfinished'),
+
   'findings do not wait for a model': ({ loss, before, after, plan }) => {
     const isChecked = ({ evidence }: Outcome) => evidence.some(({ text }) => text === VERIFIED);
     const isLost = (loss.kind === 'blocked' || loss.text.endsWith(VERIFIED)) && isChecked(before) && !isChecked(after);
