@@ -198,7 +198,6 @@ for (const [what, isKnown] of [
 test('evidence / with a person’s token, a thread that they resolve is dismissed, and one that the mesh resolves is not', async () => {
   const desk = await openReviewDesk({ keepMs: HOUR_MS });
   const { mesh, github, check } = desk;
-  // Different code, because a dismissal would cover the same code on both.
   const resolved = github.openPull('ada', { branch: 'resolved', files: { 'src/other.ts': flaw('other') } });
   const fixed = github.openPull('ada', { branch: 'fixed', files: FLAWED });
   const { head } = github.stateOf(fixed);
@@ -213,6 +212,23 @@ test('evidence / with a person’s token, a thread that they resolve is dismisse
   await mesh.pass(SOON_MS);
   assert.deepEqual([resolved, fixed].map(check), ['success', 'failure']);
   assert.match(titleOf(desk, resolved), new RegExp(`1 serious finding dismissed by ${BOT}$`));
+});
+
+test('evidence / a thread that the mesh’s own account has resolved dismisses nothing on another pull request', async () => {
+  const { mesh, github, check } = await openReviewDesk();
+  for (const [by, elsewhere] of [
+    [BOT, 'failure'],
+    ['ada', 'success'],
+  ] as const) {
+    const files = { [`src/${elsewhere}.ts`]: flaw(elsewhere) };
+    const first = github.openPull('ada', { branch: `first-${elsewhere}`, files });
+    await mesh.pass(SOON_MS);
+    for (const thread of github.threadsOf(first)) github.setResolved(thread, by, true);
+    await mesh.pass(ROUND_MS);
+    const second = github.openPull('ada', { branch: `second-${elsewhere}`, files });
+    await mesh.pass(SOON_MS);
+    assert.deepEqual([first, second].map(check), ['success', elsewhere]);
+  }
 });
 
 test('evidence / the exclusion of an author ends when somebody else pushes, also without a webhook', async () => {

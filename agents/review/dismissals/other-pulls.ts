@@ -65,7 +65,12 @@ async function loadDismissedRemarks(subject: string, step: StepContext): Promise
   };
   const remarks = (await hasAllRecords(subject, parts)) ? collectRemarks(reviews, [], verdicts) : await restore();
   // Only the original counts, because a person may have taken it back.
-  return remarks.filter(isDismissedRemark).filter(({ head, dismissal }) => head !== '' && dismissal.pull === undefined);
+  const originals = remarks
+    .filter(isDismissedRemark)
+    .filter(({ head, dismissal }) => head !== '' && dismissal.pull === undefined);
+  // A mesh that was restored from a backup has forgotten which threads it resolved itself, after a fix.
+  const ownLogin = originals.length === 0 ? undefined : await parts.threads?.ownLogin?.(repository);
+  return originals.filter(({ dismissal }) => dismissal.how !== 'resolved' || dismissal.by !== ownLogin);
 }
 
 /** A remark without a line is about its whole file. A file that cannot be read counts as changed. */
