@@ -5,12 +5,12 @@ import { MeshError } from '#protocols/errors.ts';
 import type { Environment } from '../network/settings.ts';
 import type { ClusterAccess } from './connection/access.ts';
 import { isPod, readPodNamespace, SERVICE_ACCOUNT_DIR } from './is-pod.ts';
-import { ANONYMOUS, createCredentialSource } from './kubeconfig/credentials.ts';
-import { type Cluster, fieldError, parseCluster, parseContext, parseUser, type User } from './kubeconfig/entries.ts';
-import { followPem } from './kubeconfig/field-files.ts';
-import { type Entry, findEntry, type Kubeconfig, readKubeconfig } from './kubeconfig/files.ts';
-import { buildImpersonationHeaders, type Impersonation } from './kubeconfig/impersonation.ts';
-import { chooseProxy, type ProxyRules } from './kubeconfig/proxies.ts';
+import { ANONYMOUS, createCredentialSource } from './kubeconfigs/credentials.ts';
+import { type Cluster, fieldError, parseCluster, parseContext, parseUser, type User } from './kubeconfigs/entries.ts';
+import { followPem } from './kubeconfigs/field-files.ts';
+import { type Entry, findEntry, type Kubeconfig, readKubeconfig } from './kubeconfigs/files.ts';
+import { buildImpersonationHeaders, type Impersonation } from './kubeconfigs/impersonation.ts';
+import { chooseProxy, type ProxyRules } from './kubeconfigs/proxies.ts';
 
 export interface ClusterChoice extends Impersonation {
   /** One file, which must exist. It replaces KUBECONFIG. */

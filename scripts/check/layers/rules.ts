@@ -361,7 +361,7 @@ export const LAYER_RULES: LayerRules = {
       'protocols/settings/',
       'daemon/commands/cli/',
       'daemon/node/config/joined.ts',
-      'daemon/adapters/kube/kubeconfig/',
+      'daemon/adapters/kube/kubeconfigs/',
       'daemon/adapters/orgs/',
       'lib/yaml.ts',
     ],
