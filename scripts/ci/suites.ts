@@ -262,14 +262,14 @@ const TABLE = {
   },
   installers: {
     about: 'the Helm chart and the bootstrap script',
-    minutes: 14,
+    minutes: 20,
     paths: ['scripts/build/packages/chart/', 'scripts/bootstrap/', 'scripts/generate/deploy/', 'docs/kubernetes.md'],
     tests: ['cluster/installs/'],
     tools: CLUSTER,
   },
   'two-clusters': {
     about: 'a second cluster that joins the first, by the manual',
-    minutes: 13,
+    minutes: 14,
     paths: [
       'agents/investigate/',
       'daemon/adapters/credentials/',
@@ -310,7 +310,8 @@ const TABLE = {
   },
   simulator: {
     about: 'fixed seeds, new seeds and planted bugs',
-    minutes: 11,
+    minutes: 25,
+    isEstimate: true,
     isForRelease: true,
     paths: [
       'roles/',
