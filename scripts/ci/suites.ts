@@ -39,16 +39,16 @@ const inHost = (...names: readonly string[]) => names.map((name) => `host/${name
 
 const TABLE = {
   test: {
-    about: 'unit, contract, simulated, mesh and surface tests whose file takes under three seconds; one real review',
-    minutes: 2,
+    about: 'unit, contract, mesh and surface tests whose file takes under three seconds; one real review',
+    minutes: 3,
     isGate: true,
     tests: ['', 'e2e/one-review.'],
   },
   integration: {
-    about: 'real processes and long simulations that need only npm packages and git',
-    minutes: 11,
+    about: 'real processes and simulated meshes that need only npm packages and git',
+    minutes: 22,
     isGate: true,
-    tests: ['e2e/', 'journeys/'],
+    tests: ['e2e/', 'journeys/', 'sim/'],
   },
   journeys: {
     about: 'journeys on Gitea, the sandbox and Chromium; an upgrade',
