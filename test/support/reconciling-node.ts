@@ -6,6 +6,9 @@ import { cardOf } from '../fakes/cards.ts';
 import { MemoryJournal } from '../fakes/journal.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 
+/** Divides every delay of the reconciler's rounds. */
+const STEP_MS = 15_000;
+
 export interface ReconcilingNodeOptions {
   readonly repositories: readonly string[];
   /** When they were connected, by the forge's clock. */
@@ -41,8 +44,11 @@ export function startReconcilingNode({ repositories, since, openFeed }: Reconcil
     events: () => journal.records.flatMap((record) => (record.type === 'event' ? [record.event] : [])),
     /** Returns what went wrong. */
     round: async () => {
-      await runtime.advance(RECONCILE_INTERVAL_MS);
-      await reconciler.drained();
+      // The clock must not jump while a comparison waits for the forge, or its repositories become due at different times.
+      for (let ms = 0; ms < RECONCILE_INTERVAL_MS; ms += STEP_MS) {
+        await runtime.advance(STEP_MS);
+        await reconciler.drained();
+      }
       return failures.splice(0);
     },
   };
