@@ -79,7 +79,7 @@ async function awaitText(node: OrgNode, command: readonly string[], pattern: Reg
   return waitFor(command.join(' '), read, WAIT_MS);
 }
 
-suite('e2e / awaited partner', { concurrency: true }, () => {
+suite('e2e / awaited partner', { concurrency: true, timeout: PARTNER_ABSENCE_MS + 2 * WAIT_MS }, () => {
   test('every view names the awaited person, and then that the partnership has ended (W7, W12)', async (t) => {
     const { acme, globex, alice, openPull } = await startPartners(t, { routing: { defaults: true } });
     const { number, subject, head, awaitCheck } = await openPull('first');
