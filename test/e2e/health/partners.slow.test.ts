@@ -9,7 +9,7 @@ import type { Org } from './org.ts';
 import { testFaults } from './table.ts';
 
 const manual = await readFile(new URL('../../../docs/organisations.md', import.meta.url), 'utf8');
-const [ofAcme = '', , ofGlobex = ''] = [...manual.matchAll(/```yaml\n([^`]+)```/g)].map(([, text]) => text);
+const [ofAcme = '', , ofGlobex = ''] = [...manual.matchAll(/```yaml\n(.+?)```/gs)].map(([, text]) => text);
 
 const globex = await OrgNode.create({ after }, 'partner', { node: { org: 'globex' } });
 let policy = '';

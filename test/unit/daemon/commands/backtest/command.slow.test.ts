@@ -27,7 +27,7 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
   assert.match(err, /Estimate +about \$[\d.]+ for \d+ tokens\nLimit +\$[\s\S]*\[5\/5\] /);
   assert.match(
     out,
-    /\ncaught +\w{10} Sort the items by price\n +fixed by +\w{10} Revert .*\n +link +named: .*\n +remark +high: Wrong result · src\/sorted\.js:4\n +cost +\$/,
+    /\ncaught +\w{10} Sort the items by price\n +fixed by +\w{10} Revert .*\n +link +named: .*\n +finding +high: Wrong result · src\/sorted\.js:4\n +cost +\$/,
   );
   assert.match(
     out,
