@@ -79,7 +79,7 @@ async function awaitText(node: OrgNode, command: readonly string[], pattern: Reg
   return waitFor(command.join(' '), read, WAIT_MS);
 }
 
-suite('e2e / awaited partner', { concurrency: true, timeout: PARTNER_ABSENCE_MS + 2 * WAIT_MS }, () => {
+suite('e2e / awaited partner', { concurrency: true }, () => {
   test('every view names the awaited person, and then that the partnership has ended (W7, W12)', async (t) => {
     const { acme, globex, alice, openPull } = await startPartners(t, { routing: { defaults: true } });
     const { number, subject, head, awaitCheck } = await openPull('first');
@@ -142,7 +142,9 @@ suite('e2e / awaited partner', { concurrency: true, timeout: PARTNER_ABSENCE_MS 
     await awaitCheck('Reviewed: no open findings');
   });
 
-  test('a review that awaits an approval fails at routing.deadline if the lender stays away (W4)', async (t) => {
+  test('a review that awaits an approval fails at routing.deadline if the lender stays away (W4)', {
+    timeout: PARTNER_ABSENCE_MS + 2 * WAIT_MS,
+  }, async (t) => {
     const { globex, openPull } = await startPartners(t, { routing: { deadline: '1m' } });
     const { awaitCheck } = await openPull('first');
     await awaitCheck(AWAITS_PERSON);

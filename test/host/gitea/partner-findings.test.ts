@@ -135,7 +135,9 @@ function drawSteps(): (typeof STEPS)[number][] {
 test('gitea / findings of a partner', { timeout: 900_000 }, async (t) => {
   const { acme, open, own, lent } = await startPartners(t);
 
-  await t.test(`published ones give the same check and open findings as our own (seed ${SEED})`, async () => {
+  const title = `published ones give the same check and open findings as our own (seed ${SEED})`;
+  // A subtest does not inherit the limit of its parent, and this one waits for twelve rounds of reviews.
+  await t.test(title, { timeout: 600_000 }, async () => {
     // Each of the four steps that end a flaw finds an open one.
     const flaws = ['host', 'path', 'query', 'cookie'];
     const fresh = ['header', 'upload'];
