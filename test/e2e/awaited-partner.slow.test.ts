@@ -8,6 +8,8 @@ import { waitFor } from '../support/wait-for.ts';
 import { HOOK_SECRET, OrgNode } from './org-node.ts';
 
 const WAIT_MS = 2 * MINUTE_MS;
+/** The runner's default is no longer than a single wait. */
+const LIMIT = { timeout: PARTNER_ABSENCE_MS + 2 * WAIT_MS };
 const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9 };
 const AWAITS_PERSON = 'Review pending: waiting for a person at globex to approve the task';
 const OVERDUE = 'Review failed: the partner globex was unavailable until the deadline';
@@ -80,7 +82,7 @@ async function awaitText(node: OrgNode, command: readonly string[], pattern: Reg
 }
 
 suite('e2e / awaited partner', { concurrency: true }, () => {
-  test('every view names the awaited person, and then that the partnership has ended (W7, W12)', async (t) => {
+  test('every view names the awaited person, and then that the partnership has ended (W7, W12)', LIMIT, async (t) => {
     const { acme, globex, alice, openPull } = await startPartners(t, { routing: { defaults: true } });
     const { number, subject, head, awaitCheck } = await openPull('first');
     await awaitCheck(AWAITS_PERSON);
@@ -110,7 +112,7 @@ suite('e2e / awaited partner', { concurrency: true }, () => {
     await second.awaitCheck('Checked by fixed rules only: no open findings');
   });
 
-  test('a denied review fails, and a maintainer can request a new one', async (t) => {
+  test('a denied review fails, and a maintainer can request a new one', LIMIT, async (t) => {
     const { acme, globex, alice, openPull } = await startPartners(t, { routing: { defaults: true } });
     const { number, subject, awaitCheck } = await openPull('first');
     const request = await waitFor('the request', async () => (await globex.json('approvals', 'ls'))[0], WAIT_MS);
@@ -129,7 +131,7 @@ suite('e2e / awaited partner', { concurrency: true }, () => {
     await awaitCheck('Checked by fixed rules only: no open findings', MINUTE_MS);
   });
 
-  test('both sides report a task that the policy of the lender rejects, until it accepts a retry', async (t) => {
+  test('both sides report a task that the policy of the lender rejects, until it accepts a retry', LIMIT, async (t) => {
     const { acme, globex, openPull, setAccept } = await startPartners(t, { accept: { kinds: 'issue_opened' } });
     const { subject, awaitCheck } = await openPull('first');
     await awaitCheck('Review failed: the partner globex rejected the task');
@@ -142,9 +144,7 @@ suite('e2e / awaited partner', { concurrency: true }, () => {
     await awaitCheck('Reviewed: no open findings');
   });
 
-  test('a review that awaits an approval fails at routing.deadline if the lender stays away (W4)', {
-    timeout: PARTNER_ABSENCE_MS + 2 * WAIT_MS,
-  }, async (t) => {
+  test('a review that awaits an approval fails at routing.deadline if the lender stays away (W4)', LIMIT, async (t) => {
     const { globex, openPull } = await startPartners(t, { routing: { deadline: '1m' } });
     const { awaitCheck } = await openPull('first');
     await awaitCheck(AWAITS_PERSON);
@@ -153,7 +153,7 @@ suite('e2e / awaited partner', { concurrency: true }, () => {
     assert.equal((await awaitCheck(OVERDUE, PARTNER_ABSENCE_MS + WAIT_MS)).conclusion, 'failure');
   });
 
-  test('a review fails at routing.waitingDeadline if the lender never connects (W4)', async (t) => {
+  test('a review fails at routing.waitingDeadline if the lender never connects (W4)', LIMIT, async (t) => {
     const routing = { deadline: '40s', waitingDeadline: '40s' };
     const { openPull } = await startPartners(t, { routing, isLenderStopped: true });
     const { awaitCheck } = await openPull('first');
