@@ -75,7 +75,7 @@ const TABLE = {
   },
   slow: {
     about: 'tests that need only npm packages, but wait for real timers, or vary what the gate tests',
-    minutes: 15,
+    minutes: 26,
     isForRelease: true,
     paths: [
       'operator/',
@@ -114,7 +114,7 @@ const TABLE = {
   },
   gitea: {
     about: 'the forge contract, webhooks, polling, init, automations, partners and the commands of Slack on Gitea',
-    minutes: 13,
+    minutes: 39,
     isForRelease: true,
     paths: [
       'agents/automate/',
@@ -221,7 +221,7 @@ const TABLE = {
   },
   releases: {
     about: 'mixed meshes and rolling upgrades with the previous release; work that each release began',
-    minutes: 5,
+    minutes: 6,
     isForRelease: true,
     paths: [
       'protocols/',
@@ -236,7 +236,7 @@ const TABLE = {
   },
   year: {
     about: 'a mesh that nobody attends for a year; real processes at later dates',
-    minutes: 6,
+    minutes: 11,
     paths: [
       'daemon/adapters/credentials/',
       'operator/notices/health/',
