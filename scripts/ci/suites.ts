@@ -236,7 +236,7 @@ const TABLE = {
   },
   year: {
     about: 'a mesh that nobody attends for a year; real processes at later dates',
-    minutes: 11,
+    minutes: 15,
     paths: [
       'daemon/adapters/credentials/',
       'operator/notices/health/',
