@@ -57,6 +57,7 @@ export async function startDefaultsScene() {
     /** Opens a pull request and waits for its check. Returns that, the tasks, and all that the model got meanwhile. */
     async propose(mesh: DevMesh, repository: SceneRepository, { draft = false } = {}) {
       const [alice, branch, earlier] = [lab.as('alice', repository), `plan-${++branches}`, model.requests.length];
+      const previousLine = `readPlan(${branches - 1});`;
       const files = {
         'src/a.ts': `readPlan(${branches});\n`,
         'private/b.ts': 'forNobody();\n',
@@ -79,8 +80,10 @@ export async function startDefaultsScene() {
         ({ kind, subject }) => kind === 'pr_created' && subject === `${repository}#${number}`,
       );
       const { tasks } = await client.explain(opened?.eventId ?? assert.fail('no event'));
-      const received = JSON.stringify(model.requests.slice(earlier).map(({ body }) => body));
-      return { number, check, tasks, received };
+      const bodies = model.requests.slice(earlier).map(({ body }) => body);
+      // The end of a check does not guarantee that the model gets no further request about that pull request.
+      const aboutThis = bodies.map((body) => JSON.stringify(body)).filter((text) => !text.includes(previousLine));
+      return { number, check, tasks, received: JSON.stringify(bodies), receivedAboutThis: aboutThis.join() };
     },
   };
 }

@@ -61,12 +61,13 @@ describe('an orchestrator with defaults, and reviewers in two clusters that run 
   it('e2e / defaults / one apply reaches three repositories and two clusters, and no repository lifts an exclusion', async () => {
     assert.match(await apply(DEFAULTS), /^exit 0.*\+ default reviews\.paths: added/s);
     for (const repository of REPOSITORIES) {
-      const { tasks, received } = await scene.propose(mesh, repository);
+      const { tasks, received, receivedAboutThis } = await scene.propose(mesh, repository);
       assert.deepEqual(tasks.map(({ slot }) => slot).sort(), ['code-review-general@east', 'code-review-general@west']);
       assert.match(received, /readPlan/);
       assert.doesNotMatch(received, PRIVATE);
       const isOwn = repository === 'acme/own';
-      assert.deepEqual([/French/.test(received), /German/.test(received)], [isOwn, !isOwn], repository);
+      const languages = ['French', 'German'].filter((language) => receivedAboutThis.includes(language));
+      assert.deepEqual(languages, [isOwn ? 'French' : 'German'], repository);
     }
   });
 
