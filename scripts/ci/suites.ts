@@ -47,6 +47,7 @@ const TABLE = {
   integration: {
     about: 'real processes and simulated meshes that need only npm packages and git',
     minutes: 22,
+    isEstimate: true,
     isGate: true,
     tests: ['e2e/', 'journeys/', 'sim/'],
   },
