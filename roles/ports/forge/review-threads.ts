@@ -9,7 +9,7 @@ export interface ReviewThread {
   readonly isResolved: boolean;
   /** True if somebody else has replied with more than a request such as `/mindmesh prove`. */
   readonly isAnswered: boolean;
-  /** Login of the person who resolved it. Absent for a bot, a deleted user and our own account. */
+  /** Login of the person who resolved it. Absent for a bot, a deleted user, an external contributor and our own account. */
   readonly resolvedBy?: string;
   /** Set if our own account resolved it. */
   readonly isResolvedByUs?: true;

@@ -276,7 +276,7 @@ export const LAYER_RULES: LayerRules = {
     // Shared by the forge adapters.
     {
       path: 'daemon/adapters/forges/shared/',
-      imports: [...ADAPTER, CUT, 'roles/text/ci-log.ts', 'roles/policy/text-hash.ts'],
+      imports: [...ADAPTER, CUT, 'roles/text/ci-log.ts', 'roles/policy/text-hash.ts', 'roles/policy/trust.ts'],
     },
     {
       path: 'daemon/adapters/forges/github/',

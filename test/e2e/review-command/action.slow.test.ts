@@ -115,7 +115,7 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
       body: 'See.',
       comments: [{ path: 'src/first.ts', line: 1, body }],
     });
-    lab.reviews.resolve(String(lab.reviews.threads('acme/app', number)[0]?.id), 'mallory');
+    lab.reviews.resolve(String(lab.reviews.threads('acme/app', number)[0]?.id), 'bob');
 
     const { code, log } = await runJob(await push({ 'src/second.ts': flaw('second') }));
     assert.equal(code, 1, log);
@@ -187,6 +187,20 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
     lab.reviews.resolve(String(lab.reviews.threads('acme/app', number)[0]?.id), 'bob');
     const { code, log } = await runJob(event);
     assert.equal(code, 0, log);
+  });
+
+  it('e2e / action / an author dismisses a finding by resolving its thread only with write access', async (t) => {
+    const { runJob } = await startRunner(t);
+    lab.permissions.give('eli', 'write');
+    const { number, opened } = await openFlawedPull('own-thread', lab.as('eli'));
+    assert.equal((await runJob(opened)).code, 1);
+    lab.reviews.resolve(String(lab.reviews.threads('acme/app', number)[0]?.id), 'eli');
+    lab.permissions.give('eli', 'read');
+    const external = await runJob(opened);
+    assert.equal(external.code, 1, external.log);
+    lab.permissions.give('eli', 'write');
+    const trusted = await runJob(opened);
+    assert.equal(trusted.code, 0, trusted.log);
   });
 
   it('e2e / action / reviews the pull request of a comment, but not for an external contributor', async (t) => {

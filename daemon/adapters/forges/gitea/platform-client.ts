@@ -7,6 +7,7 @@ import type { PlatformParts } from '../shared/platform-parts.ts';
 import { REPOSITORY_LIST } from '../shared/repository-list.ts';
 import { splitRepository } from '../shared/rest.ts';
 import { HOOKS, HookSchema } from '../shared/token-setup.ts';
+import { withTrustedResolutions } from '../shared/trusted-resolutions.ts';
 import { createGiteaAddresses } from './addresses.ts';
 import { GiteaClient, type GiteaOptions } from './client.ts';
 import { GiteaForge } from './forge.ts';
@@ -56,7 +57,7 @@ export function createPlatformClient(
     openFeed: async (repository) => (await import('./poll/feed.ts')).createGiteaFeed(repository, { ...parts, api }),
     loadThreads: async () => {
       const { GiteaReviewThreads } = await import('./review-threads.ts');
-      return new GiteaReviewThreads({ api, self });
+      return withTrustedResolutions(new GiteaReviewThreads({ api, self }), forge);
     },
     loadEffects: async () => {
       const { createGiteaEffects } = await import('./effects/adapters.ts');

@@ -5,6 +5,7 @@ import type { SweepTarget } from '../../../node/config/sections/sweep.ts';
 import { withOwnIssues } from '../shared/own-issues.ts';
 import type { PlatformParts } from '../shared/platform-parts.ts';
 import { ifFound } from '../shared/rest.ts';
+import { withTrustedResolutions } from '../shared/trusted-resolutions.ts';
 import { toSiteUrl } from './addresses.ts';
 import { rememberCheckRefusals } from './check-access.ts';
 import { GitHubClient } from './client.ts';
@@ -43,11 +44,9 @@ export function createPlatformClient(
   };
   const diffs = createDiffs(toSiteUrl(options.github.baseUrl), git);
   const subscriptions = createSubscriptions(github, { isApp });
+  const forge = new GitHubForge({ github: reader, git: { diffs, runtime }, trees });
   return {
-    forge: withOwnIssues(
-      new GitHubForge({ github: reader, git: { diffs, runtime }, trees }),
-      toOwnAccount({ github, self }),
-    ),
+    forge: withOwnIssues(forge, toOwnAccount({ github, self })),
     git,
     webhooks: options.sweptHooks.map((hook) => createDeliveries(hook, github)),
     subscriptions,
@@ -64,7 +63,7 @@ export function createPlatformClient(
     openFeed: async (repository) => (await import('./poll/feed.ts')).createGitHubFeed(reader, repository),
     loadThreads: async () => {
       const { GitHubReviewThreads } = await import('./review-threads.ts');
-      return new GitHubReviewThreads({ github, self });
+      return withTrustedResolutions(new GitHubReviewThreads({ github, self }), forge);
     },
     loadEffects: async () => {
       const { createGitHubEffects } = await import('./effects/adapters.ts');
