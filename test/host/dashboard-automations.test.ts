@@ -172,11 +172,15 @@ test('host / dashboard / results / a failed repository is not done, and a cancel
   await listed('till#1').getByText('cancelled', { exact: true }).waitFor();
   await view.checkLooks('results');
   await view.show('Results', 'Events');
-  await listed('legacy@generals/upgrade').getByText('checked', { exact: true }).waitFor();
+  const cancelled = listed('till#1').getByText('cancelled', { exact: true });
+  await cancelled.waitFor();
   await view.checkLooks('results-events');
-  await listed('till#1').getByText('cancelled', { exact: true }).click();
+  await cancelled.click();
   await view.page.getByRole('heading', { level: 1, name: 'cancelled' }).waitFor();
   assert.equal(await view.page.getByRole('button', { name: 'Retry' }).count(), 0);
+  // The list renders only the rows near the viewport.
+  await visit('events?kind=other');
+  await listed('legacy@generals/upgrade').getByText('checked', { exact: true }).waitFor();
 });
 
 test('host / dashboard / results / released URLs keep their filters, below one menu entry', async () => {
