@@ -180,7 +180,7 @@ test('host / dashboard / results / a failed repository is not done, and a cancel
   assert.equal(await view.page.getByRole('button', { name: 'Retry' }).count(), 0);
   // The list renders only the rows near the viewport.
   await visit('events?kind=other');
-  await listed('legacy@generals/upgrade').getByText('checked', { exact: true }).waitFor();
+  await listed('legacy@generals/upgrade').first().getByText('checked', { exact: true }).waitFor();
 });
 
 test('host / dashboard / results / released URLs keep their filters, below one menu entry', async () => {
