@@ -1,4 +1,5 @@
 import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { Candidate } from '#protocols/records/record.ts';
 import type { Priority } from '#protocols/work/dispatch.ts';
 import type { HeadState } from '../../policy/supersede.ts';
 import type { TaskNeeds } from '../routing/needs.ts';
@@ -15,6 +16,8 @@ export interface TaskEntry {
   readonly repository: string;
   readonly priority: Priority;
   needs: TaskNeeds | undefined;
+  /** The nodes that the decision considered, also those that it did not rank because they were full or unavailable. */
+  candidates: readonly Candidate[];
   /** Monotonic time since which no node has held the task. Unsuccessful offers do not reset it. */
   since: number;
   assignment: Assignment;

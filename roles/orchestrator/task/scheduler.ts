@@ -16,6 +16,7 @@ import type { OfferNote } from '#protocols/work/offer-note.ts';
 import { isInteractive, limitBackground } from '../../policy/priority.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { isRanked } from '../routing/distribution.ts';
 import { matchNodes } from '../routing/match.ts';
 import { findCommonOutage, hasCapacity, isKnownFull, type Offering } from '../routing/offering.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
@@ -87,6 +88,7 @@ export class TaskScheduler {
     const entry = known ?? this.#store.open(assignment, task, terms);
     entry.assignment = assignment;
     entry.needs = terms.needs;
+    entry.candidates = task.plan.candidates;
     this.#apply(entry, { type: 'recorded', task });
     if (known === undefined && entry.state.phase === 'ready') this.#store.enqueue(entry);
     if (known === undefined) for (const each of [entry, ...this.#store.findSuperseded(entry)]) this.#supersede(each);
@@ -301,10 +303,10 @@ export class TaskScheduler {
     if (takers.length === 0) return false;
     const { clusterView } = this.#parts;
     for (const earlier of this.#store.waitingBefore(entry)) {
-      const { ranked, refused } = earlier.state;
+      // A node that was only full or unavailable gets its rank in the next decision.
       const mayRun = (node: Offering) =>
-        ranked.includes(node.peer) &&
-        !refused.includes(node.peer) &&
+        earlier.candidates.some((each) => each.peer === node.peer && (isRanked(each) || each.missing === undefined)) &&
+        !earlier.state.refused.includes(node.peer) &&
         clusterView.canTake(node, earlier.assignment.model);
       if (this.#listFit(earlier).some(mayRun)) return true;
     }

@@ -58,7 +58,8 @@ export class TaskStore {
     const since = this.#parts.runtime.monotonic() + (needs?.isBackground ? DAY_MS : 0);
     const state = createTaskState(task, deadlines(), this.#startedAt);
     const priority = parsePriority(plan.priority);
-    const entry = { key, slot, cluster, head, needs, repository, priority, since, assignment, state, isParked: false };
+    const terms = { cluster, head, needs, repository, priority, candidates: plan.candidates };
+    const entry = { key, slot, ...terms, since, assignment, state, isParked: false };
     this.#entries.set(key, entry);
     this.#keys.getOrInsertComputed(assignment.eventId, () => new Set()).add(key);
     return entry;

@@ -165,6 +165,21 @@ test('orchestrator / task scheduler / a task whose only ranked node went silent 
   );
 });
 
+test('orchestrator / task scheduler / a task that waits for a node that has recovered goes before later ones', async () => {
+  const { announce, update, said } = await setUp();
+  await announce('a');
+  const { plan } = taskOf([peerNamed('away')], {});
+  const paused = { peer: A, cluster: 'prod-us', score: 0, reason: 'backing off after failures' };
+  const failed = { code: 'model-unavailable', message: 'it is down', at: 2, away: 'model' };
+  await update(1, [], {
+    plan: { ...plan, candidates: [...plan.candidates, paused] },
+    state: 'failed',
+    attempts: [{ by: A, number: 1, startedAt: 1, failed }],
+  });
+  await update(2, [A]);
+  assert.deepEqual(said(), []);
+});
+
 test('orchestrator / task scheduler / a task that no available node may run blocks nobody', async () => {
   const { update, said } = await setUp();
   await update(1, [peerNamed('away')]);
