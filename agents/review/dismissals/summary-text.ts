@@ -57,10 +57,11 @@ export function formatNextSteps(
   const ids = unnamed.slice(0, MAX_LISTED_DISMISSALS).map(({ id }) => renderCode(formatFindingId(id), redact));
   return [
     'Push a fix for each serious finding.',
-    serious.some(({ posted }) => posted === 'on its line') && 'If an inline comment is wrong, resolve its thread.',
+    serious.some(({ posted }) => posted === 'on its line') &&
+      'If an inline comment is wrong, a team member can resolve its thread.',
     !isStandalone && `A maintainer can dismiss a finding with ${command}.`,
     ids.length > 0 &&
-      `Still open, because a bot, a deleted user or the account of mindmesh resolved the thread: ${ids.join(', ')}.`,
+      `Still open, because an external contributor, a bot, a deleted user or the account of mindmesh resolved the thread: ${ids.join(', ')}.`,
   ]
     .filter(Boolean)
     .join(' ');

@@ -15,7 +15,7 @@ export interface RemarkAtForge extends Remark {
   readonly posted?: 'on its line' | 'in its text';
   /** Whether the pull request changes the file `path`. */
   readonly isInChange: boolean;
-  /** Set if it is open although its thread is resolved, because no person did that. */
+  /** Set if it is open although its thread is resolved, because nobody of the team did that. */
   readonly isResolvedByNobody?: true;
   /** Node id of its unresolved thread. */
   readonly thread?: string;

@@ -50,7 +50,7 @@ test('review / summary / starts with the number of remarks, and a verdict, then 
       '> Code review: Not reviewed yet.',
       `- **high** Compares with == ([\`src/login.ts:2\`](https://github.com/acme/app/blob/${HEADS[0]}/src/login.ts#L2)) <sub>\`F-aaaaaa\`, Security, Code review</sub> <!-- remark=aaaaaa -->\n- **medium** Two changes in one: Split it. <sub>\`F-aaaaaa\`, Code review</sub> <!-- remark=aaaaaa -->`,
       '1 earlier finding is addressed.',
-      'Push a fix for each serious finding. If an inline comment is wrong, resolve its thread. A maintainer can dismiss a finding with `/mindmesh override F-aaaaaa REASON`.',
+      'Push a fix for each serious finding. If an inline comment is wrong, a team member can resolve its thread. A maintainer can dismiss a finding with `/mindmesh override F-aaaaaa REASON`.',
       '<sub>Commit `2222222`. A maintainer can comment `/mindmesh review` for another review.</sub>',
     ].join('\n\n'),
   );
