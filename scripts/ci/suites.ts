@@ -94,7 +94,7 @@ const TABLE = {
   host: {
     about:
       'small and frozen disks, proxies, shells, browsers, Prometheus, Alertmanager, the OpenTelemetry Collector, mcp-grafana',
-    minutes: 6,
+    minutes: 27,
     isForRelease: true,
     paths: [
       'daemon/adapters/store/',
@@ -137,7 +137,7 @@ const TABLE = {
   },
   agents: {
     about: 'runs of coding agents, and llama.cpp',
-    minutes: 3,
+    minutes: 4,
     paths: [
       'agents/runs/controller/',
       'daemon/adapters/sandbox/launcher/',
@@ -249,14 +249,14 @@ const TABLE = {
   },
   bench: {
     about: 'short runs of the benchmarks',
-    minutes: 3,
+    minutes: 7,
     paths: ['bench/'],
     tests: inHost('bench', 'retrieval-bench'),
     tools: ['nats-server', 'redis-server'],
   },
   cluster: {
     about: 'Jobs, Pods, policies, the editor and incidents on Kubernetes',
-    minutes: 15,
+    minutes: 21,
     paths: ['daemon/adapters/kube/', 'daemon/adapters/sandbox/workspace/', 'agents/runs/controller/', 'deploy/'],
     tests: ['cluster/'],
     tools: [...CLUSTER, 'chromium', 'make', 'prometheus', 'prometheus-alertmanager', 'ssh', '/usr/sbin/sshd'],
@@ -286,7 +286,7 @@ const TABLE = {
   },
   outages: {
     about: 'a cluster that loses its API server or its power',
-    minutes: 3,
+    minutes: 4,
     paths: ['daemon/adapters/kube/', 'daemon/adapters/store/'],
     tests: ['cluster/outages/'],
     tools: CLUSTER,
@@ -303,7 +303,7 @@ const TABLE = {
   },
   torture: {
     about: 'real daemons that are killed',
-    minutes: 2,
+    minutes: 3,
     isForRelease: true,
     paths: ['daemon/adapters/store/', 'roles/replica/', 'roles/general/', 'test/torture/'],
     scripts: ['torture -- ingest', 'torture -- sessions', 'torture'],
@@ -311,7 +311,7 @@ const TABLE = {
   },
   simulator: {
     about: 'fixed seeds, new seeds and planted bugs',
-    minutes: 25,
+    minutes: 35,
     isEstimate: true,
     isForRelease: true,
     paths: [
