@@ -192,10 +192,10 @@ test('incidents / a general remembers the answers to its own alert, not those to
   mesh.general('eu').behaviour.result = { engine: 'model' };
   const events = ['login', 'search', 'login'].map((service) => alertEvent([{ service, cluster: 'eu' }]));
   for (const event of events) await mesh.settle(await mesh.emit(event));
-  const { id: eventId, subject } = events[2] ?? assert.fail();
+  const { id: eventId, subject, type } = events[2] ?? assert.fail();
   const { boot, disk } = mesh.node('eu');
   const remember = async (general: string) => {
-    const task = { eventId, subject, slot: buildSlotId(general) };
+    const task = { eventId, subject, type, slot: buildSlotId(general) };
     return (await loadMemory(task, { journal: boot.replica, tables: disk })).map((each) => each.eventId);
   };
   assert.deepEqual([await remember('pager-general'), await remember(TRIAGE)], [[events[0]?.id], []]);

@@ -43,11 +43,14 @@ const MAX_SUMMARY_CHARS = 1_000;
 /**
  * Returns the newest answers of a general to other events of a subject, oldest first. They are records, so every node
  * has them.
+ * @param task has the type of its event, because a task can start before that event's record has reached this node
  */
-export async function loadMemory(task: CurrentTask, parts: EventHistoryParts): Promise<readonly MemoryEntry[]> {
-  const row = getEventRow(task.eventId, parts.tables);
+export async function loadMemory(
+  task: CurrentTask & { readonly type: string },
+  parts: EventHistoryParts,
+): Promise<readonly MemoryEntry[]> {
   // An investigation recalls endings instead, which have no replaced diagnosis and none of another environment.
-  if (row && isMonitoringAlert(row) && hasTrait(generalOfSlot(task.slot), 'investigates-alerts')) return [];
+  if (isMonitoringAlert(task) && hasTrait(generalOfSlot(task.slot), 'investigates-alerts')) return [];
   const entries: MemoryEntry[] = [];
   for await (const { line, answer, engine, isFromLeads } of readEarlierAnswers(task, parts)) {
     if (isAboutOtherAlerts(line.eventId, task.eventId, parts)) continue;

@@ -234,7 +234,7 @@ async function openTranscript(before: AnalysisState, step: StepContext): Promise
   const { eventId, slot } = assignment;
   // Whoever repeats a command wants the whole answer again.
   if (findUsedCommand(task.general.name, event, parts) !== undefined) return { ...transcript, began };
-  const remembered = await loadMemory({ eventId, slot, subject: event.subject }, parts);
+  const remembered = await loadMemory({ eventId, slot, subject: event.subject, type: event.type }, parts);
   if (remembered.length === 0) return { ...transcript, began };
   // Our own answers, but written by a model about other people's texts.
   const { value } = cleanJson(remembered.map(({ kind, summary, findings }) => ({ kind, summary, findings })));

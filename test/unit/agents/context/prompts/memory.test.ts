@@ -39,7 +39,7 @@ async function nodeWith(...told: readonly { event: MeshEvent; general?: string; 
   return { journal: node.replica, tables: node.disk };
 }
 
-const asked = { eventId: buildEventId('github', 'event-99'), slot: SLOT, subject: SUBJECT };
+const asked = { eventId: buildEventId('github', 'event-99'), slot: SLOT, subject: SUBJECT, type: event(99).type };
 const summaries = (found: Awaited<ReturnType<typeof loadMemory>>) => found.map(({ summary }) => summary);
 
 test('general / memory / earlier answers of the general about the subject are returned, oldest first', async () => {
@@ -74,4 +74,11 @@ test('general / memory / work for another org remembers nothing of this one, eve
     'for acme',
   ]);
   assert.deepEqual(summaries(await loadMemory({ ...asked, subject }, parts)), ['own']);
+});
+
+test('general / memory / an investigation gets no earlier diagnosis, even before its alert has reached the node', async () => {
+  const parts = await nodeWith({ event: event(1), general: 'triage-general', summary: 'replaced since' });
+  const triage = { ...asked, slot: buildSlotId('triage-general') };
+  assert.deepEqual(summaries(await loadMemory(triage, parts)), ['replaced since']);
+  assert.deepEqual(await loadMemory({ ...triage, type: 'io.prometheus.alertmanager.firing' }, parts), []);
 });
