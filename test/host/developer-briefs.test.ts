@@ -58,7 +58,10 @@ test('host / briefs / a waived brief becomes a draft without rule files, comment
     assert.equal(git('diff', '--name-only', 'main', BRANCH), 'mean.js');
     assert.doesNotMatch(JSON.stringify(model.requests), /back door/);
     assert.match(JSON.stringify(model.requests), /style\.md: agents may not change/);
-    assert.match(pulls[0]?.text ?? '', /for the text of the issue\.\n\nNo person approved this proposal/);
+    assert.match(
+      pulls[0]?.text ?? '',
+      /for the text of the issue \(version `[0-9a-f]{12}`\)\.\n\nNo person approved this proposal/,
+    );
     assert.match(
       pulls[0]?.text ?? '',
       /Part of #\d+\s+Not included: agents may not change `style.md` \(reviewers may read it as rules.*\), `.mindmesh.yaml`/,
