@@ -59,8 +59,14 @@ test('host / developer / tools / the model looks around, writes, runs one test, 
     assert.equal(world.git('diff', '--name-only', 'main', BRANCH), 'mean.js\nmean.test.js');
     assert.match(world.git('show', `${BRANCH}:mean.js`), /\(sum\) \/ all\.length;$/, 'the repeated edit is made once');
     assert.match(world.pulls[0]?.text ?? '', /These tests pass/);
-    const actions = records.flatMap((record) => (record.type === 'action' ? [record.actionId] : []));
-    assert.equal(new Set(actions).size, 8 + 3, 'every call is recorded, beside the plan, the answer and the trial');
+    const actions = new Map(
+      records.flatMap((each) => (each.type === 'action' ? [[each.actionId, each.actionType]] : [])),
+    );
+    assert.deepEqual(
+      [...actions.values()],
+      ['tool', 'tool-refused', 'planned', ...Array(6).fill('tool'), 'wrote', 'tried', 'tests-reported'],
+      'every call is recorded',
+    );
     const made = records.findLast((record) => record.type === 'code-generation');
     assert.deepEqual([made?.filesChanged, made?.testsGenerated], [['mean.js'], ['mean.test.js']]);
   });
