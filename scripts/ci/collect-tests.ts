@@ -11,7 +11,10 @@ export const NEEDS_MORE_THAN_PACKAGES = ['test/host/', 'test/cluster/', 'test/ta
  * processor is idle at the end. All other folders follow.
  */
 const ORDER = [
-  ...['test/unit/', 'test/contract/', 'test/sim/', 'test/mesh/', 'test/journeys/', 'test/e2e/'],
+  ...['test/unit/', 'test/contract/', 'test/sim/'],
+  // The longest file of `npm test`.
+  'test/e2e/one-review.',
+  ...['test/mesh/', 'test/journeys/', 'test/e2e/'],
   'test/cluster/failing-runs',
   ...['gitea/forge', 'developer.', 'checkpoints/', 'journeys/', 'dashboard'].map((name) => `test/host/${name}`),
 ];

@@ -2,8 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-/** Test files per process. With more, one processor would be idle at the end. */
-const BATCH = 24;
+/** Test files per process in a short run. With more, one processor would be idle at the end. */
+const MIN_BATCH = 24;
+
+/** A long run has larger batches instead of more, because each process takes seconds to load the product. */
+const MAX_BATCHES = 16;
 
 /** A top-level hook applies to every test in its process. A file can also request its own process with a comment. */
 const ALONE = /^(?:(?:before|after)(?:Each)?\(|\/\/ Needs its own process)/m;
@@ -31,9 +34,10 @@ export interface Batch {
  */
 export function batchTests(files: readonly string[], folders: readonly string[], scratch: string): Batch[] {
   const shared = files.filter((file) => folders.some((folder) => file.startsWith(folder)) && mayShare(file));
-  const batches = Array.from({ length: Math.ceil(shared.length / BATCH) }, (_, at) => {
+  const size = Math.max(MIN_BATCH, Math.ceil(shared.length / MAX_BATCHES));
+  const batches = Array.from({ length: Math.ceil(shared.length / size) }, (_, at) => {
     const entry = join(scratch, `batch-${at + 1}.mjs`);
-    const members = shared.slice(at * BATCH, (at + 1) * BATCH);
+    const members = shared.slice(at * size, (at + 1) * size);
     writeFileSync(entry, members.map((file) => `import ${JSON.stringify(pathToFileURL(file))};\n`).join(''));
     return toBatch(entry, members);
   });

@@ -25,8 +25,8 @@ const cases = [
     chosen: [
       'test/unit/a.test.ts',
       'test/unit/b.test.ts',
-      'test/mesh/links.test.ts',
       'test/e2e/one-review.test.ts',
+      'test/mesh/links.test.ts',
       'test/layers.test.ts',
     ],
   },
