@@ -56,7 +56,7 @@ export const OfferSchema = z.object({
   attempts: z.int().nonnegative(),
   /** Wall-clock time after which the task is no longer tried. */
   deadline: z.int().nonnegative(),
-  /** The event of an earlier task of this slot and subject that the node holds. If that fails, this one must wait (W2). */
+  /** The event of an earlier task of this slot and subject. Until the node holds it, or it ends, this one must wait (W2). */
   after: EventIdSchema.optional(),
   /** `PROVIDER/MODEL` of a variant: the only model to ask. */
   model: z.string().optional(),

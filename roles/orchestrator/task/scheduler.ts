@@ -317,8 +317,12 @@ export class TaskScheduler {
     const { eventId } = entry.assignment;
     switch (effect.type) {
       case 'offer':
+        // Read now: if that task fails before the offer is sent, the node must still refuse this one.
+        this.#send(entry, effect.peer, this.#store.heldBefore(entry));
+        break;
       case 'remind':
-        this.#send(entry, effect.peer);
+        // A reminder does not wait for its turn, and a node that has given the task back takes it for a new offer.
+        this.#send(entry, effect.peer, this.#store.openBefore(entry));
         break;
       case 'replan':
         this.#parts.replan(eventId);
@@ -332,13 +336,12 @@ export class TaskScheduler {
     }
   }
 
-  #send(entry: TaskEntry, peer: PeerId): void {
+  #send(entry: TaskEntry, peer: PeerId, after: EventId | undefined): void {
     const task = {
       assignment: entry.assignment,
       slot: entry.slot,
       priority: entry.priority,
-      // Read now: if that task fails before the offer is sent, the node must still refuse this one.
-      after: this.#store.heldBefore(entry),
+      after,
       state: () => (this.#store.get(entry.key) === entry ? entry.state : undefined),
       onReply: (answer: OfferOutcome) => {
         this.#apply(entry, { type: 'answered', peer, answer, view: this.#buildView(entry, false) });

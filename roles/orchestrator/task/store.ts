@@ -145,6 +145,11 @@ export class TaskStore {
     return this.#queues.heldBefore(subject, slot, number);
   }
 
+  /** Returns the event of the open task that directly precedes this one in its subject, wherever that task is. */
+  openBefore({ assignment: { subject, number }, slot }: TaskEntry): EventId | undefined {
+    return this.#queues.openBefore(subject, slot, number);
+  }
+
   /** Yields the tasks of the same slot and subject with a lower number, which wait for room or for a node. */
   *waitingBefore(entry: TaskEntry): Iterable<TaskEntry> {
     for (const other of this.#waitingSiblings(entry)) {

@@ -66,6 +66,11 @@ export class SubjectQueues {
     return this.#findQueue(subject, slot)?.heldBefore(number);
   }
 
+  /** The open task with the next lower number. */
+  openBefore(subject: string, slot: SlotId, number: number): EventId | undefined {
+    return this.#findQueue(subject, slot)?.openBefore(number);
+  }
+
   /** The ready or delayed task with the lowest number. */
   next(subject: string, slot: SlotId): EventId | undefined {
     return this.#findQueue(subject, slot)?.next()?.item;
@@ -91,6 +96,7 @@ class SlotQueue {
   readonly #ready = new SortedQueue<EventId>();
   readonly #waiting = new SortedQueue<EventId>();
   readonly #held = new SortedQueue<EventId>();
+  readonly #open = new SortedQueue<EventId>();
   #offers = 0;
   /** Number of tasks that each node holds. */
   readonly #holders = new Map<PeerId, number>();
@@ -111,6 +117,7 @@ class SlotQueue {
     this.delete(eventId);
     this.#tasks.set(eventId, task);
     const { status, number, holder } = task;
+    this.#open.add(eventId, number);
     if (blocksLaterTasks(status)) this.#ready.add(eventId, number);
     if (status === 'undecided' || status === 'aside') this.#waiting.add(eventId, number);
     if (status === 'offering') this.#offers++;
@@ -123,6 +130,7 @@ class SlotQueue {
     if (task === undefined) return;
     this.#tasks.delete(eventId);
     const { status, number, holder } = task;
+    this.#open.remove(eventId, number);
     if (blocksLaterTasks(status)) this.#ready.remove(eventId, number);
     if (status === 'undecided' || status === 'aside') this.#waiting.remove(eventId, number);
     if (status === 'offering') this.#offers--;
@@ -144,6 +152,10 @@ class SlotQueue {
 
   heldBefore(number: number): EventId | undefined {
     return this.#held.findBelow(number)?.item;
+  }
+
+  openBefore(number: number): EventId | undefined {
+    return this.#open.findBelow(number)?.item;
   }
 
   next(): SortedEntry<EventId> | undefined {

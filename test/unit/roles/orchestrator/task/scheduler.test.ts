@@ -180,6 +180,17 @@ test('orchestrator / task scheduler / a task that waits for a node that has reco
   assert.deepEqual(said(), []);
 });
 
+test('orchestrator / task scheduler / a reminder names the earlier task, also while that is offered to another node', async () => {
+  const { update, asked, said } = await setUp();
+  await update(1, [A]);
+  await update(2, [A, B], { state: 'accepted', accepted: { by: B, at: 1 } });
+  assert.deepEqual(said(), [
+    [1, A],
+    [2, B],
+  ]);
+  assert.equal(asked[1]?.after, idOf(1));
+});
+
 test('orchestrator / task scheduler / a task that no available node may run blocks nobody', async () => {
   const { update, said } = await setUp();
   await update(1, [peerNamed('away')]);
