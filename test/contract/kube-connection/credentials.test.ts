@@ -104,6 +104,9 @@ test('credentials / a plugin that is missing or fails is named, and its output i
     message: /exec\.command .* not installed/,
     fix: 'Ask Bob.',
   });
+  await assert.rejects(rig.ask({}, { exec: { command: import.meta.filename } }), {
+    message: /test\.ts, which is not executable/,
+  });
   const run = (script: string) =>
     rig.ask({}, { exec: { command: 'sh', args: ['-c', script], interactiveMode: 'Always' } });
   await assert.rejects(run('read code || { echo sign in >&2; exit 3; }'), {

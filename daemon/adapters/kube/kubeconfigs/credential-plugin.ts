@@ -113,8 +113,10 @@ export class CredentialPlugin implements CredentialSource {
     if (signal.aborted) return this.#error(`did not finish within ${TIMEOUT_MS / 1_000} s`);
     const { command, installHint } = this.#plugin;
     const { code } = asObject(error);
-    if (code === 'EACCES') return fieldError(this.#user, 'exec.command', `is ${command}, which is not executable`);
-    if (code !== 'ENOENT') return this.#error(`cannot be started (${errorMessage(error)})`);
+    // A search of PATH also ends with EACCES if the program is missing and this user may not read one of the directories.
+    if (code === 'EACCES' && command.includes('/'))
+      return fieldError(this.#user, 'exec.command', `is ${command}, which is not executable`);
+    if (code !== 'ENOENT' && code !== 'EACCES') return this.#error(`cannot be started (${errorMessage(error)})`);
     const fix = installHint?.trim() || `Install the credential plugin ${command}, or correct PATH.`;
     return fieldError(this.#user, 'exec.command', `is ${command}, which is not installed`, fix);
   }
