@@ -69,11 +69,13 @@ export function idleViolations(schedule: Schedule, world: World, observer: Obser
     const nodes = schedule.nodes.filter(
       (each) => each.offers.includes(general) && (cluster ?? each.cluster) === each.cluster,
     );
-    const findIdle = (from: number, to: number, counts: (failed: Begin) => boolean) =>
-      nodes.find(({ name }) => begins.every((each) => each.node !== name || leavesIdle(each, from, to, counts)))?.name;
+    const listIdle = (from: number, to: number, counts: (failed: Begin) => boolean) =>
+      nodes
+        .map(({ name }) => name)
+        .filter((name) => begins.every((each) => each.node !== name || leavesIdle(each, from, to, counts)));
     const isAnyTasks = (each: Begin) => !isOwnFault(each, world.outages.badInputs);
     for (let from = turnAt; from + MAX_WAIT_MS < first.at; from += MAX_WAIT_MS) {
-      const idle = findIdle(from, from + MAX_WAIT_MS, isAnyTasks);
+      const [idle] = listIdle(from, from + MAX_WAIT_MS, isAnyTasks);
       if (idle && !wasDead(eventId, slot, from, from + MAX_WAIT_MS, observer))
         return [leftIdle(eventId, `${slot} waited ${first.at - turnAt} ms, while ${idle} was healthy and idle`)];
     }
@@ -81,11 +83,20 @@ export function idleViolations(schedule: Schedule, world: World, observer: Obser
     const recent = begins.filter(({ node, endedAt = 0 }) => node === first.node && endedAt > ackedAt - ESTIMATE_MS);
     const isBusy = recent.some(({ at }) => at < from) && recent.every(({ endedAt = 0 }) => endedAt > first.at);
     if (plan.strategy !== 'load_balanced' || turnAt > ackedAt || !isBusy) return [];
-    const idle = findIdle(from, first.at, () => true);
+    const idle = listIdle(from, first.at, () => true).find(
+      (name) => !begins.some((each) => each.node === name && isOnItsWay(each, first.at, observer)),
+    );
     return idle
       ? [leftIdle(eventId, `${slot} went to the busy ${first.node}, while ${idle} was healthy and idle`)]
       : [];
   });
+}
+
+/** Whether the offer that led to an execution was sent, but not yet answered. The owner counts it as load from then on. */
+function isOnItsWay({ eventId, slot, node }: Begin, time: number, { offers }: Observer): boolean {
+  return (offers.get(taskKey(eventId, slot)) ?? []).some(
+    ({ to, answer, sentAt, at }) => to === node && answer === 'accept' && sentAt <= time && time < at,
+  );
 }
 
 /** Whether the task was a dead letter during a part of this time. It then waits for an operator, not for a node. */
