@@ -129,7 +129,7 @@ const TABLE = {
   },
   developer: {
     about: 'the developer in its sandbox, with real package managers',
-    minutes: 15,
+    minutes: 29,
     isForRelease: true,
     paths: ['daemon/adapters/sandbox/', 'daemon/adapters/git/', 'agents/develop/', 'agents/proof/'],
     tests: inHost('developer', 'fix-command', 'issue-', 'workspace-'),
@@ -163,7 +163,7 @@ const TABLE = {
   },
   packages: {
     about: 'packages, images and compose; a node on emulated arm64; the README and the server manual as typed',
-    minutes: 14,
+    minutes: 13,
     isForRelease: true,
     paths: [
       'Dockerfile',
@@ -196,8 +196,7 @@ const TABLE = {
   },
   newcomer: {
     about: 'npm start and npm test for another user, path, locale and date, and on a busy machine',
-    minutes: 13,
-    isEstimate: true,
+    minutes: 17,
     paths: ['scripts/', 'daemon/commands/dev/', 'package.json'],
     tests: ['host/newcomer.'],
     tools: ['cc', 'faketime', '/usr/share/i18n/locales'],
@@ -293,8 +292,7 @@ const TABLE = {
   },
   tailnet: {
     about: 'Headscale, Tailscale and the Talos patches',
-    minutes: 5,
-    isEstimate: true,
+    minutes: 9,
     paths: ['daemon/adapters/mesh/', 'deploy/headscale/', 'deploy/talos/', 'docs/tutorials/build-a-mesh.md'],
     tests: ['tailnet/'],
     tools: ['ip', 'openssl'],
@@ -340,7 +338,7 @@ const TABLE = {
   },
   fuzz: {
     about: 'malformed messages, records and policies; new seeds for generated cases',
-    minutes: 2,
+    minutes: 4,
     isForRelease: true,
     paths: ['protocols/', 'daemon/adapters/credentials/', 'test/fuzz/'],
     scripts: ['fuzz -- --count 100000', 'test:seeds'],
