@@ -135,7 +135,8 @@ async function suffer(run: Run): Promise<Suffered> {
       await killer.kill(planned);
     }
     for (const proxy of proxies) proxy.calm();
-    const [caughtUp] = await Promise.all([catchUp(run, sender, killer), reached(sender, events)]);
+    const sent = reached(sender, events);
+    const [caughtUp] = await Promise.all([catchUp(run, sender, killer, sent), sent]);
     return { sender, killer, caughtUp };
   } finally {
     clearInterval(telling);
@@ -145,11 +146,19 @@ async function suffer(run: Run): Promise<Suffered> {
 
 /**
  * Measures how long after the last kill everything acknowledged before it has an outcome, while events keep arriving.
+ * @param sent resolves when the run has all its events
  */
-async function catchUp({ options, settlement }: Run, sender: RateSender, { lastKillAt }: Killer): Promise<CaughtUp> {
+async function catchUp(
+  { options, settlement }: Run,
+  sender: RateSender,
+  { lastKillAt }: Killer,
+  sent: Promise<unknown>,
+): Promise<CaughtUp> {
   const before = sender.acknowledged.filter(({ at }) => at < lastKillAt).map(({ delivery }) => delivery);
   const late = await settlement.wait(before, { deadlineMs: lastKillAt + CATCH_UP_MS - performance.now() });
   const slow = late.slice(0, SHOWN).map((delivery) => explain(options, buildEventId('github', delivery)));
+  // The promised time is already exceeded. A machine that is too slow for the rate would otherwise never finish.
+  if (late.length > 0) await sent.then(() => sender.stop());
   await settlement.wait(late, { idleMs: REST_MS });
   return { ms: Math.round(performance.now() - lastKillAt), slow };
 }
