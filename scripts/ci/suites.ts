@@ -301,7 +301,7 @@ const TABLE = {
   },
   torture: {
     about: 'real daemons that are killed',
-    minutes: 3,
+    minutes: 6,
     isForRelease: true,
     paths: ['daemon/adapters/store/', 'roles/replica/', 'roles/general/', 'test/torture/'],
     scripts: ['torture -- ingest', 'torture -- sessions', 'torture'],
